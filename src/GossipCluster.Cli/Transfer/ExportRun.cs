@@ -15,6 +15,7 @@ namespace GossipCluster.Cli.Transfer;
 internal sealed class ExportRun(GossipClusterClient node, StoredType type, string? bucket, string prefix, Action<string> progress)
 {
     private readonly KeyProgress _exported = new("exported", progress);
+    private readonly Dictionary<string, PropertySet> _bucketProps = new(StringComparer.Ordinal);
     private string? _consequence;
 
     /// <summary>What is done and what to do, if the run ends now; null before it has begun.</summary>
@@ -30,8 +31,9 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
             throw new CommandException($"A {datatype} does not fit into a cell. Use JSON Lines: --file NAME.jsonl", ExitCode.Usage);
         using var file = new WholeFile(path);
         _consequence = $"Nothing was written to {path}.";
+        await ReadBucketPropertiesAsync(cancel);
         long count;
-        using (var csv = isCsv ? new CsvKeyWriter(file.Text, datatype) : null)
+        using (var csv = isCsv ? new CsvKeyWriter(file.Text, datatype, SchemaColumns()) : null)
         {
             count = await WriteAsync(csv is null ? key => file.Text.WriteLine(JsonLinesWriter.LineOf(key)) : csv.Write, cancel);
         }
@@ -48,6 +50,7 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
         var endOfLast = string.Empty;
         try
         {
+            await ReadBucketPropertiesAsync(cancel);
             await WriteAsync(key =>
             {
                 var line = JsonOutput.Of(Printable.Line(JsonLinesWriter.LineOf(key)));
@@ -79,6 +82,30 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
             throw new CommandException($"An export is JSON Lines or CSV, and cannot be a {extension} file. {advice}", ExitCode.Usage);
     }
 
+    /// <summary>They come before the keys, because the header of CSV depends on them.</summary>
+    private async Task ReadBucketPropertiesAsync(CancellationToken cancel)
+    {
+        await foreach (var name in BucketsAsync(cancel))
+        {
+            var properties = await type.PropertiesOfAsync(node, name, cancel);
+            if (properties.Except(type.Properties) is { IsEmpty: false } own) _bucketProps[name] = own;
+        }
+    }
+
+    private IEnumerable<string> SchemaColumns()
+    {
+        if (type.Atomic && !type.IsRedis) yield return SchemaMembers.Atomic;
+        if (type.Indexes is not null) yield return SchemaMembers.Indexes;
+        if (!type.ChosenProperties.IsEmpty) yield return SchemaMembers.Props;
+        if (_bucketProps.Count > 0) yield return SchemaMembers.BucketProps;
+    }
+
+    private FileKey WithSchema(FileKey key)
+    {
+        if (_exported.Count == 0) key = key with { Indexes = type.Indexes, Props = type.ChosenProperties };
+        return _bucketProps.Remove(key.Bucket, out var own) ? key with { BucketProps = own } : key;
+    }
+
     private async Task<long> WriteAsync(Action<FileKey> write, CancellationToken cancel)
     {
         var snapshots = new Snapshots(node);
@@ -87,7 +114,7 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
             : ReadEachAsync(cancel);
         await foreach (var key in keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)))
         {
-            write(_exported.Count == 0 ? key with { Indexes = type.Indexes } : key);
+            write(WithSchema(key));
             _exported.Add(1);
         }
 

@@ -39,6 +39,8 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     /// <summary>How each row or object becomes a document; null if the file has the form of an export.</summary>
     public DocumentLayout? Documents { get; init; }
 
+    public CsvOptions Csv { get; init; } = new();
+
     /// <summary>True if a missing bucket type is no error.</summary>
     public bool MayCreateTypes { get; init; }
 
@@ -50,7 +52,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     /// <summary>True if the file has keys of the type <c>redis</c> that are no Redis values.</summary>
     public bool HasRedisMaps { get; private set; }
 
-    /// <summary>Sentences about parts of the file that are not imported.</summary>
+    /// <summary>Sentences about what the import has guessed, and what it ignores.</summary>
     public IReadOnlyList<string> Notes { get; private set; } = [];
 
     /// <summary>Reads the whole file.</summary>
@@ -68,7 +70,8 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
             accepted(key);
         }
 
-        foreach (var (line, first) in duplicates.Find().Take(ProblemsMax - _problems.Count))
+        var repeated = duplicates.Find().Take(ProblemsMax - _problems.Count).ToList();
+        foreach (var (line, first) in repeated)
             _problems.Add((line, $"The same key is {(_unit == "line" ? "on" : "in")} {_unit} {first}. Keep one of the two."));
         if (_problems.Count == 0 && !source.HasChanged) return;
         if (!hasKeys && FileKinds.OfText(source.Path, takesAnyJson: Documents is not null) is { } kind)
@@ -78,6 +81,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         throw new CommandException(_problems.Count == 0 ? $"Nothing was imported, because another program is writing {source.Path}."
             : $"Nothing was imported from {source.Path}:\n{string.Join('\n', lines)}"
                 + (_problems.Count == ProblemsMax ? "\nThere may be more problems." : string.Empty)
+                + (repeated.Count > 0 && Documents is not null ? $"\n{DocumentLayout.DuplicateAdvice}" : string.Empty)
                 + (_hasNames || Documents is not null ? string.Empty : $"\n{DocumentLayout.Advice}"));
     }
 
@@ -103,7 +107,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
 
     private async IAsyncEnumerable<ImportKey> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        using var reader = Try(() => KeyFileReader.Of(source, Type, Bucket, Documents), reader: null);
+        using var reader = Try(() => KeyFileReader.Of(source, Type, Bucket, Csv, Documents), reader: null);
         while (reader is not null && _problems.Count < ProblemsMax && Try(reader.MoveNext, reader))
         {
             cancel.ThrowIfCancellationRequested();
@@ -140,10 +144,23 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     private static FileKey WithName(FileKey key) =>
         Key.TryCreate(key.Type, key.Bucket, key.Key, out _, out var error) ? key : throw new InvalidDataException(error);
 
-    /// <summary>A bucket type can never be deleted or get another number of copies, so it is created only on request.</summary>
+    /// <summary>The line with the properties need not be the first, because people sort files.</summary>
     private StoredType NewType(FileKey key)
     {
-        if (StoredType.Offered(key.Type) is { } offered) return _newTypes[key.Type] = offered;
+        var type = _newTypes.GetValueOrDefault(key.Type) ?? FirstOfType(key);
+
+        // Whoever names a type such as documents with --type means the usual one.
+        var followsFile = MayCreateTypes && (Type is null || StoredType.Offered(key.Type) is null);
+        if (followsFile && key.IsAtomic && !type.IsRedis) type = type with { Atomic = true };
+        if (followsFile && !key.Props.IsEmpty) type = type with { Properties = key.Props, Ttl = key.Props.Ttl ?? type.Ttl };
+        _newTypes[key.Type] = type;
+        return type;
+    }
+
+    /// <summary>A bucket type can never be deleted or get another number of copies, so it is created only on request.</summary>
+    private StoredType FirstOfType(FileKey key)
+    {
+        if (StoredType.Offered(key.Type) is { } offered) return offered;
         if (!_types.ContainsKey(key.Type)) throw new InvalidDataException($"The file has more than {TypesMax} bucket types.");
         if (!MayCreateTypes || key.Datatype is null)
         {
@@ -151,9 +168,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
             throw new InvalidDataException($"There is no bucket type {FileKey.Quote(key.Type)}. Use 'gossip types create'{option}.");
         }
 
-        _newTypes.TryAdd(
-            key.Type, new StoredType(key.Type, key.Datatype, Ttl: key.Datatype == "limit" ? 0 : null) { Atomic = key.IsAtomic });
-        return _newTypes[key.Type];
+        return new StoredType(key.Type, key.Datatype, Ttl: key.Datatype == "limit" ? 0 : null);
     }
 
     private ImportKey Check(FileKey key, StoredType type, long line)

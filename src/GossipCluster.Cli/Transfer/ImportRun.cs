@@ -38,21 +38,22 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
         var checkedKeys = new KeyProgress("checked", progress);
         var expired = 0L;
         var indexes = new FileIndexes();
+        var properties = new FileProperties(node, progress);
         await file.CheckAsync(key =>
         {
             checkedKeys.Add(1);
             indexes.Add(key);
+            properties.Add(key.Key);
             if (HasExpired(key)) expired++;
         }, cancel);
         foreach (var note in file.MayCreateTypes ? file.Notes : file.Notes.Concat(indexes.Notes)) progress(note);
         using var writer = new KeyWriter(node, Times, progress);
         _writer = writer;
         await using var redis = file.HasRedisKeys ? await RedisTarget.ConnectAsync(node, writer, RedisAddress, Times, cancel) : null;
+        if (!IsDryRun) await PrepareClusterAsync(indexes, properties, cancel);
+        await properties.NoteDifferencesAsync(file.MayCreateTypes, cancel);
         if (IsDryRun) return (checkedKeys.Count - expired, expired);
 
-        await LoadNotice.SendAsync(node, cancel);
-        foreach (var type in file.NewTypes.Where(NeedsCreation)) await type.CreateAsync(node, cancel);
-        if (file.MayCreateTypes) await indexes.DeclareAsync(node, cancel);
         _written.Total = checkedKeys.Count - expired;
         var replacer = new KeyReplacer(node, writer, Times, _written);
         var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
@@ -65,8 +66,19 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
         return (_written.Count, _expired);
     }
 
+    private async Task PrepareClusterAsync(FileIndexes indexes, FileProperties properties, CancellationToken cancel)
+    {
+        await LoadNotice.SendAsync(node, cancel);
+        foreach (var type in file.NewTypes.Where(NeedsCreation)) await type.CreateAsync(node, cancel);
+        if (!file.MayCreateTypes) return;
+
+        if (file.Type is null) await properties.SetOnEmptyTypesAsync(cancel);
+        await properties.SetOnBucketsAsync(cancel);
+        await indexes.DeclareAsync(node, cancel);
+    }
+
     /// <summary>Only administrators may create a type. Anybody's first write creates an offered one, for Redis through its port.</summary>
-    private bool NeedsCreation(StoredType type) => type.IsRedis ? file.HasRedisMaps : StoredType.Offered(type.Name) is null;
+    private bool NeedsCreation(StoredType type) => type != StoredType.Offered(type.Name) || (type.IsRedis && file.HasRedisMaps);
 
     private static bool HasExpired(ImportKey key) => key.Key.Expires <= DateTimeOffset.UtcNow;
 

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Client;
 
@@ -26,6 +28,22 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
     /// <summary>Null if it has none.</summary>
     public IReadOnlyList<string>? Indexes { get; init; }
 
+    /// <summary>All properties of an existing type, or those with which a new one is created.</summary>
+    [JsonIgnore]
+    public PropertySet Properties { get; init; } = PropertySet.Defaults;
+
+    /// <summary>The properties that a new type of this kind would not have by itself.</summary>
+    [JsonIgnore]
+    public PropertySet ChosenProperties
+    {
+        get
+        {
+            var chosen = Properties.Except(PropertySet.Defaults);
+            if (Atomic) chosen = chosen.Without("decide");
+            return Ttl == 0 && (IsRedis || Datatype == "limit") ? chosen.Without("ttl") : chosen;
+        }
+    }
+
     public bool IsRedis => (Name, Datatype) == ((Atomic ? RedisAtomic : Redis).Name, Redis.Datatype) && Ttl is not null;
 
     /// <summary>The type that its first write creates; null for other names.</summary>
@@ -46,10 +64,9 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
     /// <param name="cancel">Ends the request.</param>
     public static async Task<StoredType?> FindAsync(GossipClusterClient node, string name, string? bucket, CancellationToken cancel)
     {
-        var path = $"/types/{Uri.EscapeDataString(name)}";
         try
         {
-            return Of(await node.GetAsync($"{path}/props", cancel));
+            return Of(await node.GetAsync(PropertiesPath(name, bucket: null), cancel));
         }
         catch (GossipClusterException unknown) when (unknown.Title == "unknown-bucket-type")
         {
@@ -57,10 +74,26 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
         }
         catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.Forbidden && bucket is not null)
         {
-            return Of(await node.GetAsync($"{path}/buckets/{Uri.EscapeDataString(bucket)}/props", cancel));
+            return Of(await node.GetAsync(PropertiesPath(name, bucket), cancel));
         }
 
-        StoredType Of(JsonElement answer) => answer.GetProperty("props").As<StoredType>() with { Name = name };
+        StoredType Of(JsonElement answer)
+        {
+            var props = answer.GetProperty("props");
+            return props.As<StoredType>() with { Name = name, Properties = PropertySet.OfAnswer(props) };
+        }
+    }
+
+    /// <summary>The address of the properties of a bucket, or of the type if the bucket is null.</summary>
+    public static string PropertiesPath(string type, string? bucket) => bucket is null
+        ? $"/types/{Uri.EscapeDataString(type)}/props"
+        : $"/types/{Uri.EscapeDataString(type)}/buckets/{Uri.EscapeDataString(bucket)}/props";
+
+    /// <summary>All properties of one of its buckets, also those that come from the type.</summary>
+    public async Task<PropertySet> PropertiesOfAsync(GossipClusterClient node, string bucket, CancellationToken cancel)
+    {
+        var answer = await node.GetAsync(PropertiesPath(Name, bucket), cancel);
+        return PropertySet.OfAnswer(answer.GetProperty("props"));
     }
 
     public Task CreateAsync(GossipClusterClient node, CancellationToken cancel)
@@ -68,6 +101,7 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
         var props = new JsonObject { ["datatype"] = Datatype };
         if (Ttl is not null) props["ttl"] = Ttl;
         if (Atomic) props["atomic"] = true;
+        foreach (var (name, value) in ChosenProperties.Values) props[name] = JsonValue.Create(value);
         return node.JsonAsync(HttpMethod.Put, $"/types/{Uri.EscapeDataString(Name)}", JsonSerializer.Serialize(new { props }), cancel);
     }
 }

@@ -12,6 +12,8 @@ namespace GossipCluster.Cli.Transfer;
 /// <summary>The commands <c>export</c> and <c>import</c>. They work with files on this machine, so a node cannot run them.</summary>
 internal static class TransferCommands
 {
+    private const string DocumentsType = "documents";
+
     private static readonly CommandArgument Type = new("TYPE", "Bucket type.") { IsRequired = true, Names = KnownNames.BucketTypes };
     private static readonly CommandArgument Bucket = new("BUCKET", "Bucket, or the number of a Redis database. [default: all]");
     private static readonly CommandArgument Prefix = new("--prefix", "Only keys that start with this text.");
@@ -21,15 +23,6 @@ internal static class TransferCommands
     private static readonly CommandArgument Source =
         new("FILE", "A file of JSON Lines or CSV. With --key, also a JSON array.") { IsRequired = true };
 
-    private static readonly CommandArgument DocumentKey =
-        new("--key", "Import each row or object as a document, with this column or member as its key.");
-
-    private static readonly CommandArgument TextColumns =
-        new("--text", "With --key: the columns of CSV that stay text although they look like numbers, such as zip,phone.");
-
-    private static readonly CommandArgument DecimalMark =
-        new("--decimal", "With --key: the decimal mark of numbers in CSV. [default: detected]") { Choices = ["point", "comma"] };
-
     private static readonly CommandArgument IntoType =
         new("--type", "The bucket type for all keys. [default: as in the file; with --key, documents]") { Names = KnownNames.BucketTypes };
 
@@ -37,7 +30,7 @@ internal static class TransferCommands
     private static readonly CommandArgument Encoding =
         new("--encoding", "The text encoding of the file, such as windows-1252. [default: UTF-8 or UTF-16]");
     private static readonly CommandArgument CreateTypes =
-        new("--create-types", "Create missing bucket types, and declare the indexes that an export names.", ArgumentKind.Flag);
+        new("--create-types", "Create missing bucket types, with the properties and indexes that an export names.", ArgumentKind.Flag);
 
     private static readonly CommandArgument DryRun = new("--dry-run", "Only check the file.", ArgumentKind.Flag);
 
@@ -48,7 +41,7 @@ internal static class TransferCommands
         [
             new("export", "Writes keys as JSON Lines or CSV.", ExportAsync, Type, Bucket, Prefix, Target),
             new("import", "Checks a file, and then writes its keys. They replace keys of the same name.", ImportAsync,
-                Source, IntoType, IntoBucket, DocumentKey, TextColumns, DecimalMark, Encoding, CreateTypes, DryRun, RedisTarget.Address),
+                [Source, IntoType, IntoBucket, .. FormatArguments.All, Encoding, CreateTypes, DryRun, RedisTarget.Address]),
         ]));
         Command[] commands = [.. PaletteCommand.Of(palette with { IsTopLevel = true }, node)];
         commands[1].Add(RedisImportCommand.Create(node));
@@ -110,10 +103,12 @@ internal static class TransferCommands
             throw new CommandException("To import from a Redis server, write: gossip import redis URL", ExitCode.Usage);
         var path = LocalPath.Of(Source.Name, run.TextOf(Source)!, "Download the file first.");
         using var source = new TextSource(path, run.TextOf(Encoding) is { } name ? TextSource.EncodingNamed(name) : null);
+        var layout = await LayoutOfAsync(run, cancel);
         var file = new ImportFile(source, (key, stop) => StoredType.FindAsync(run.Node, key.Type, key.Bucket, stop))
         {
-            Documents = LayoutOf(run),
-            Type = run.TextOf(IntoType) ?? (run.Has(DocumentKey) ? "documents" : null),
+            Csv = FormatArguments.CsvOf(run),
+            Documents = layout,
+            Type = run.TextOf(IntoType) ?? (layout is null ? null : DocumentsType),
             Bucket = run.TextOf(IntoBucket),
             MayCreateTypes = run.Has(CreateTypes),
         };
@@ -132,26 +127,16 @@ internal static class TransferCommands
         }, cancel);
     }
 
-    private static DocumentLayout? LayoutOf(CommandRun run)
+    /// <summary>An index such as <c>/created/$date</c> shows that the application expects MongoDB's wrappers.</summary>
+    private static async Task<DocumentLayout?> LayoutOfAsync(CommandRun run, CancellationToken cancel)
     {
-        if (run.TextOf(DocumentKey) is not { } key)
-        {
-            if (run.Has(TextColumns) || run.Has(DecimalMark))
-                throw new CommandException("--text and --decimal need --key.", ExitCode.Usage);
-            return null;
-        }
+        var layout = FormatArguments.LayoutOf(run, run.Has(IntoBucket));
+        if (layout is not { KeepsWrappers: false }) return layout;
 
-        if (string.IsNullOrWhiteSpace(key)) throw new CommandException("--key must name a column or member.", ExitCode.Usage);
-        if (!run.Has(IntoBucket)) throw new CommandException("--key needs --bucket, the bucket for the documents.", ExitCode.Usage);
-        return new DocumentLayout(key)
-        {
-            TextColumns = run.TextOf(TextColumns)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [],
-            DecimalMark = run.TextOf(DecimalMark) switch
-            {
-                "point" => '.',
-                "comma" => ',',
-                _ => null,
-            },
-        };
+        var type = await StoredType.FindAsync(run.Node, run.TextOf(IntoType) ?? DocumentsType, run.TextOf(IntoBucket), cancel);
+        if (type?.Indexes?.FirstOrDefault(ExtendedJson.LeadsIntoWrapper) is not { } index) return layout;
+
+        run.Output.Progress($"MongoDB's wrappers stay in the documents, because the index {FileKey.Quote(index)} needs them.");
+        return layout with { KeepsWrappers = true };
     }
 }

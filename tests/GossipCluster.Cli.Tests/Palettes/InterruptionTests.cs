@@ -30,7 +30,7 @@ public sealed class InterruptionTests(FileTransferTests.OneNode shared) : IClass
         Assert.Equal(Keys, values.Length);
         Assert.Subset(new HashSet<int> { 5, 7 }, values.ToHashSet());
         Assert.Contains(5, values);
-        if (!kills) Assert.Matches($"^Interrupted. The import is incomplete: at least [0-9]+ of {Keys} keys.*Run it again", ended.Errors);
+        if (!kills) Assert.Matches($"\nInterrupted. The import is incomplete: at least [0-9]+ of {Keys} keys.*Run it again", ended.Errors);
         await RunAsync(ImportOf(7));
         Assert.Equal(Enumerable.Repeat(7, Keys), await ValuesAsync());
     }

@@ -218,6 +218,54 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
         await Scratch.AssertRefusedAsync(_scratch.Save("output.jsonl", output.ToString()), 501, "keys are missing");
     }
 
+    [Theory]
+    [InlineData("jsonl", """ "n_val":2,"ttl":3600,"evict":true,"w":"all","pr":1,"priority":1,"retry_window":60,"notfound_ok":false """)]
+    [InlineData("csv", """ "atomic":true,"ttl":0,"indexes":["$key"],"basic_quorum":true """)]
+    public async Task A_new_type_and_its_buckets_get_all_properties_of_an_export(string format, string props)
+    {
+        var path = _scratch.PathOf($"all.{format}");
+        await PutPropertiesAsync(format, $"\"datatype\":\"counter\",{props}");
+        await PutPropertiesAsync($"{format}/buckets/own/props", "\"r\":1");
+        await ImportAsync(Node.Client, [Line(format, "own", "counter", "1"), Line(format, "plain", "counter", "2,\"expires\":null")]);
+
+        await RunAsync("export", format, "--file", path);
+        await RunAsync("import", path, "--type", $"{format}-copy", "--create-types");
+        var preview = await GossipCli.RunAsync(Node, ["import", path, "--type", "counters", "--dry-run"], Cancel);
+
+        foreach (var place in (string[])["props", "buckets/own/props", "buckets/plain/props"])
+        {
+            var original = await Node.Client.GetAsync($"/types/{format}/{place}", Cancel);
+            var copy = await Node.Client.GetAsync($"/types/{format}-copy/{place}", Cancel);
+            Assert.Equal(original.GetRawText(), copy.GetRawText());
+        }
+
+        Assert.Contains("type 'counters' lacks properties", preview.Error, StringComparison.Ordinal);
+        Assert.Contains("bucket 'own' lacks properties that the file names: r=1.", preview.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_existing_type_gets_properties_only_while_it_is_empty_and_keeps_its_own()
+    {
+        await PutPropertiesAsync("prepared", """ "datatype":"counter","ttl":0,"r":1 """);
+
+        await ImportAsync(Node.Client, [Line("prepared", "b", "counter", """1,"props":{"r":2,"priority":1,"n_val":5}""")]);
+        await ImportAsync(Node.Client, [Line("prepared", "b", "counter", """1,"props":{"evict":true}""")]);
+
+        var type = await StoredType.FindAsync(Node.Client, "prepared", bucket: null, Cancel);
+        Assert.Equal("priority=1 r=1 ttl=0", type!.ChosenProperties.ToString());
+    }
+
+    [Fact]
+    public async Task Wrappers_of_MongoDB_stay_if_an_index_needs_them()
+    {
+        const string Document = """{"_id":{"$oid":"65a000000000000000000001"}}""";
+        await PutPropertiesAsync("wrapped", """ "datatype":"document","indexes":["/_id/$oid"] """);
+
+        await RunAsync("import", _scratch.Save("a.json", Document), "--type", "wrapped", "--bucket", "b", "--generate-keys");
+
+        Assert.Contains(Document, Assert.Single(await ExportAsync("b", ["""{"type":"wrapped"}"""])), StringComparison.Ordinal);
+    }
+
     public void Dispose() => _scratch.Dispose();
 
     private static string[] Lines(string bucket, string counter, string set, string flag, string map, string list) =>
@@ -229,6 +277,9 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
 
     private static string Line(string type, string bucket, string datatype, string value, string key = "k") =>
         $$"""{"type":"{{type}}","bucket":"{{bucket}}","key":"{{key}}","datatype":"{{datatype}}","value":{{value}}}""";
+
+    private Task<JsonElement> PutPropertiesAsync(string place, string members) =>
+        Node.Client.JsonAsync(HttpMethod.Put, $"/types/{place}", "{\"props\":{" + members + "}}", Cancel);
 
     private async Task<string> RunAsync(params string[] arguments)
     {

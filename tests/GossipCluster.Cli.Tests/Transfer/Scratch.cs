@@ -28,7 +28,8 @@ internal sealed class Scratch : IDisposable
 
     /// <summary>Checks a file, and returns the keys that an import would write and what it ignores.</summary>
     public static async Task<(List<FileKey> Keys, IReadOnlyList<string> Notes)> ReadAsync(
-        string path, string? type = null, string? bucket = null, string? encoding = null, DocumentLayout? documents = null)
+        string path, string? type = null, string? bucket = null, string? encoding = null, DocumentLayout? documents = null,
+        CsvOptions? csv = null)
     {
         using var source = new TextSource(path, encoding is null ? null : TextSource.EncodingNamed(encoding));
         var file = new ImportFile(source, (key, _) => Task.FromResult(Array.Find(Types, known => known.Name == key.Type)))
@@ -36,6 +37,7 @@ internal sealed class Scratch : IDisposable
             Type = type,
             Bucket = bucket,
             Documents = documents,
+            Csv = csv ?? new CsvOptions(),
         };
         await file.CheckAsync(_ => { }, TestContext.Current.CancellationToken);
         return (await file.KeysAsync(TestContext.Current.CancellationToken).Select(key => key.Key).ToListAsync(), file.Notes);

@@ -3,89 +3,144 @@ using System.Text.Json;
 namespace GossipCluster.Cli.Transfer.Files;
 
 /// <summary>A column that becomes a member of documents. All its cells get one kind of value, so that classes and indexes fit.</summary>
-/// <param name="name">The name of the member.</param>
-/// <param name="separator">What stands between the cells of the file.</param>
-/// <param name="decimalMark">The mark that the user has named, if any.</param>
-internal sealed class CsvColumn(string name, char separator, char? decimalMark)
+/// <param name="header">The cell with the name of the member.</param>
+/// <param name="layout">What the user has said about the file.</param>
+internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
 {
-    private bool _fitsBoolean = true;
-    private bool _fitsPoint = decimalMark != ',';
-    private bool _fitsComma = decimalMark != '.';
-    private long _numbers;
-    private long _booleans;
-    private long _others;
-    private string? _firstOther;
+    public const string NullKeyword = "NULL";
 
-    public string Name => name;
+    // What R, SQL tools, Python and spreadsheets write for a missing value. Among texts, NA can also be Namibia.
+    private static readonly string[] NullWords = ["NA", "N/A", "n/a", "<NA>", NullKeyword, "null", "NaN", "nan", "#N/A", "#DIV/0!"];
+
+    private readonly SortedSet<string> _nullWords = new(StringComparer.Ordinal);
+    private long _booleans;
+    private long _texts;
+    private string? _firstText;
+    private bool _hasBareText;
+    private bool _hasSqlNull;
+
+    public string Name { get; } = header.Text.Trim();
 
     /// <summary>True if the user has said that the cells are text.</summary>
     public bool IsVerbatim { get; init; }
 
+    /// <summary>True if its cells are the keys. They are names, so only integers among them count as numbers.</summary>
+    public bool IsKey { get; init; }
+
+    /// <summary>True if a column has shown that the file writes NULL for missing values, as SQL tools do.</summary>
+    public bool FileUsesNullKeyword { get; set; }
+
+    public ColumnNumbers Numbers { get; } = new(layout.DecimalMark);
+
+    public bool IsNumber { get; private set; }
+
+    public bool IsBoolean { get; private set; }
+
+    public bool HasObjectIds { get; private set; }
+
     /// <summary>Why a column of mostly numbers or booleans is text; null for other columns.</summary>
-    public string? Surprise => !IsNumber && !_fitsBoolean && _numbers + _booleans >= Math.Max(_others, 1)
-        ? $"The column {FileKey.Quote(name)} is imported as text, because {_firstOther ?? "its values have different forms"}."
-        : null;
+    public string? Surprise { get; private set; }
 
-    public bool IsNumber => _numbers > 0 && (_fitsPoint || _fitsComma);
+    /// <summary>The words that are guessed to mean a missing value.</summary>
+    public IEnumerable<string> DroppedWords => _nullWords.Where(Drops).Concat(_hasSqlNull ? [CsvCell.SqlNull] : []);
 
-    /// <summary>Call it for every cell of the column before the first <see cref="Write"/>.</summary>
-    public void Observe(string cell, long line)
+    /// <summary>The words that can mean a missing value, but stay text.</summary>
+    public IEnumerable<string> KeptWords => _nullWords.Where(word => !Drops(word));
+
+    private bool IsText => !IsNumber && !IsBoolean;
+
+    /// <summary>R puts every text in quotes, so a word without them is none.</summary>
+    private bool QuotesAllTexts => header.IsQuoted && !_hasBareText && Numbers.Count + _booleans == 0;
+
+    /// <summary>Call it for every cell of the column, and then <see cref="ChooseKind"/>.</summary>
+    public void Observe(CsvCell cell, long line)
     {
-        if (IsVerbatim || string.IsNullOrWhiteSpace(cell)) return;
-
-        var fitsPoint = decimalMark != ',' && CsvNumbers.JsonOf(cell, '.', out _) is not null;
-        var fitsComma = decimalMark != '.' && CsvNumbers.JsonOf(cell, ',', out _) is not null;
-        _fitsPoint &= fitsPoint;
-        _fitsComma &= fitsComma;
-        _fitsBoolean &= bool.TryParse(cell, out _);
-        if (fitsPoint || fitsComma)
+        if (IsNull(cell))
         {
-            _numbers++;
+            _hasSqlNull = layout.NullText is null;
             return;
         }
 
-        if (bool.TryParse(cell, out _))
+        if (IsVerbatim || string.IsNullOrWhiteSpace(cell.Text) || Numbers.TryObserve(cell.Text)) return;
+
+        if (IsNullWord(cell))
+        {
+            _nullWords.Add(cell.Text);
+        }
+        else if (bool.TryParse(cell.Text, out _))
         {
             _booleans++;
-            return;
         }
-
-        // R and SQL tools write these for missing values, which can be most of a column.
-        if (cell is not ("NA" or "NULL" or @"\N")) _others++;
-        _firstOther ??= $"line {line} has {FileKey.Quote(cell)}";
+        else
+        {
+            _texts++;
+            _firstText ??= $"line {line} has {FileKey.Quote(cell.Text)}";
+            _hasBareText |= !cell.IsQuoted;
+            HasObjectIds |= !layout.KeepsWrappers && ExtendedJson.IdInCell(cell.Text) is not null;
+        }
     }
 
-    /// <summary>Writes the member, unless the cell is empty.</summary>
+    public void ChooseKind()
+    {
+        var cause = _firstText ?? WhyValuesAreText();
+        IsNumber = cause is null && Numbers.Count > 0;
+        IsBoolean = cause is null && _booleans > 0;
+        if (cause is not null && Numbers.Count + _booleans >= _texts)
+            Surprise = $"The column {FileKey.Quote(Name)} is imported as text, because {cause}.";
+    }
+
+    /// <summary>True if the cell gives no member.</summary>
+    public bool IsMissing(CsvCell cell)
+    {
+        if (IsNull(cell) || (IsNullWord(cell) && Drops(cell.Text))) return true;
+        if (!IsText) return string.IsNullOrWhiteSpace(cell.Text);
+
+        // PostgreSQL and SQLite write "" for an empty text. A program that also quotes the header writes it for every empty cell.
+        return cell.Text.Length == 0 && (!cell.IsQuoted || header.IsQuoted);
+    }
+
+    /// <exception cref="InvalidDataException">A spreadsheet has damaged the cell.</exception>
+    public string TextOf(CsvCell cell)
+    {
+        if (IsVerbatim) return cell.Text;
+        if (!IsNullWord(cell)) CsvText.RequireUndamaged(cell.Text, Name, $"add --text {FileKey.Quote(Name)}");
+        return HasObjectIds ? ExtendedJson.IdInCell(cell.Text) ?? cell.Text : cell.Text;
+    }
+
+    /// <summary>Writes the member, unless it is missing.</summary>
     /// <exception cref="InvalidDataException">The cell has more than one meaning, or a spreadsheet has damaged it.</exception>
-    public void Write(Utf8JsonWriter json, string cell)
+    public void Write(Utf8JsonWriter json, CsvCell cell, char separator, char? markOfFile)
     {
-        if (IsVerbatim ? cell.Length == 0 : string.IsNullOrWhiteSpace(cell)) return;
+        if (IsMissing(cell)) return;
 
-        json.WritePropertyName(name);
-        if (IsVerbatim) json.WriteStringValue(cell);
-        else if (IsNumber) json.WriteRawValue(NumberOf(cell));
-        else if (_fitsBoolean && bool.TryParse(cell, out var flag)) json.WriteBooleanValue(flag);
-        else json.WriteStringValue(CsvText.Restore(cell, name));
+        json.WritePropertyName(Name);
+        if (IsNumber) json.WriteRawValue(NumberOf(cell.Text, separator, markOfFile));
+        else if (IsBoolean && bool.TryParse(cell.Text, out var flag)) json.WriteBooleanValue(flag);
+        else json.WriteStringValue(TextOf(cell));
     }
 
-    private string NumberOf(string cell)
+    private bool Drops(string word) => !IsText || QuotesAllTexts || (FileUsesNullKeyword && word == NullKeyword);
+
+    private bool IsNull(CsvCell cell) => layout.NullText is { } given
+        ? cell.Text == given && (!cell.IsQuoted || header.IsQuoted)
+        : cell is { Text: CsvCell.SqlNull, IsQuoted: false };
+
+    private bool IsNullWord(CsvCell cell) =>
+        layout.NullText is null && !IsVerbatim && !IsKey && !cell.IsQuoted && NullWords.AsSpan().Contains(cell.Text);
+
+    private string? WhyValuesAreText()
     {
-        var number = CsvNumbers.JsonOf(cell, _fitsPoint ? '.' : ',', out var isGrouped);
-
-        // Groups without a fraction can also be a phone number or an IP address.
-        var isCertain = decimalMark is not null || (isGrouped ? number?.Contains('.') == true : HasCertainMark(cell));
-
-        // pandas writes the integers of a column with gaps as 12.0, which could not be incremented.
-        if (number is not null && isCertain) return number.EndsWith(".0", StringComparison.Ordinal) ? number[..^2] : number;
-
-        throw new InvalidDataException($"{name} is {FileKey.Quote(cell)}, which has more than one meaning. "
-            + $"For a number, add --decimal point or --decimal comma. For a text, add --text {FileKey.Quote(name)}.");
+        if (Numbers.Count == 0) return null;
+        if (_booleans > 0 || !Numbers.HaveOneForm) return "its values have different forms";
+        if (IsKey && !Numbers.ArePlain) return "it has the keys";
+        return Numbers.AreVersions(Name) ? "its values look like versions. For numbers, add --decimal point" : null;
     }
 
-    /// <summary>Countries with a decimal comma do not separate cells with commas. In such a file, <c>"1,2"</c> can be a list.</summary>
-    private bool HasCertainMark(string cell)
+    private string NumberOf(string cell, char separator, char? markOfFile)
     {
-        if (!cell.AsSpan().ContainsAny('.', ',')) return true;
-        return separator == ',' ? _fitsPoint : _fitsPoint != _fitsComma;
+        if (!Numbers.AllowLargeExponents) CsvText.RequireUndamaged(cell, Name, "add --decimal point or --decimal comma");
+        return Numbers.JsonOf(cell, separator, markOfFile)
+            ?? throw new InvalidDataException($"{Name} is {FileKey.Quote(cell)}, which has more than one meaning. "
+                + $"For a number, add --decimal point or --decimal comma. For a text, add --text {FileKey.Quote(Name)}.");
     }
 }

@@ -1,27 +1,57 @@
+using System.Globalization;
+using CsvHelper;
+using CsvHelper.Configuration;
+
 namespace GossipCluster.Cli.Transfer.Files;
 
-/// <summary>The first line of a CSV file that names the columns which an import needs. It also shows the separator.</summary>
+/// <summary>The line on which the table of a CSV file begins. It also shows the separator.</summary>
 /// <param name="Line">Its number.</param>
 /// <param name="Separator">What stands between cells.</param>
 /// <param name="IsPadded">True if spaces follow each separator, so that they are no part of the cells.</param>
-internal sealed record CsvHeader(int Line, char Separator, bool IsPadded)
+internal sealed record CsvHeader(int Line, char Separator, bool IsPadded = false)
 {
     /// <summary>How many lines are searched.</summary>
     public const int LinesMax = 50;
 
-    private const int LineLengthMax = 64 << 10;
+    /// <summary>How much of each line is searched.</summary>
+    public const int LineLengthMax = 64 << 10;
 
-    /// <summary>Returns null if the last of these lines is no header. The first line may name the separator, as in <c>sep=;</c>.</summary>
-    public static CsvHeader? EndOf(IReadOnlyList<string> lines, string[] columns)
+    /// <summary>Finds the first line whose cells fit; null if there is none.</summary>
+    public static CsvHeader? Find(IReadOnlyList<string> lines, Func<string[], bool> fits)
     {
-        foreach (var separator in SeparatorOf(lines[0]) is { } named ? [named] : (char[])[',', ';', '\t', '|'])
+        foreach (var (index, line) in lines.Index())
         {
-            var header = new CsvHeader(lines.Count, separator, IsPadded: false);
-            if (header.PlacesIn(lines[^1], columns).Contains(-1)) continue;
-            return header with { IsPadded = lines[^1].Split(separator).Skip(1).All(cell => cell is [] or [' ', ..]) };
+            if (string.IsNullOrWhiteSpace(line) || SeparatorOf(line) is not null) continue;
+            foreach (var separator in SeparatorsAt(lines, index))
+            {
+                if (!fits(CellsOf(line, separator))) continue;
+
+                var later = line.Split(separator).Skip(1).Where(cell => cell.Length > 0).ToList();
+                return new CsvHeader(index + 1, separator, IsPadded: later.Count > 0 && later.TrueForAll(cell => cell[0] == ' '));
+            }
         }
 
         return null;
+    }
+
+    /// <summary>Finds a header of which no name is known. A title has only one cell, but so has the header of a single column.</summary>
+    public static CsvHeader? FindAny(IReadOnlyList<string> lines)
+    {
+        var first = Find(lines, _ => true);
+        var wide = Find(lines, cells => cells.Skip(1).Any(cell => cell.Length > 0));
+        if (wide is null) return first;
+
+        var below = lines.Skip(wide.Line).Where(line => !string.IsNullOrWhiteSpace(line)).ToList();
+        var isTable = 2 * below.Count(line => line.Contains(wide.Separator)) > below.Count;
+        return isTable ? wide : first;
+    }
+
+    /// <summary>For a file that has rows and no header. Its first line is a row even if it has the wrong number of cells.</summary>
+    public static CsvHeader FindFirstRow(IReadOnlyList<string> lines, int width)
+    {
+        var first = Find(lines, _ => true)!;
+        var fitting = Find(lines, cells => cells.Length == width) ?? first;
+        return new CsvHeader(first.Line, fitting.Separator);
     }
 
     /// <summary>The separator that a line such as <c>sep=;</c> names; null for other lines.</summary>
@@ -32,16 +62,30 @@ internal sealed record CsvHeader(int Line, char Separator, bool IsPadded)
     /// <summary>The column that a cell of the header names.</summary>
     public static string ColumnOf(string cell) => cell.Trim().Trim('"', '\uFEFF').Trim().ToLowerInvariant();
 
-    /// <summary>True if a line above the header has a key and a value, as after a sort that has moved the header.</summary>
-    public bool IsData(string line, string header, string[] columns)
+    /// <summary>The cells of a line, each as <see cref="ColumnOf"/> gives it.</summary>
+    public static string[] CellsOf(string line, char separator)
     {
-        var cells = CellsOf(line);
-        var hasColumns = PlacesIn(header, columns).All(place => place < cells.Length && cells[place].Length > 0);
-        return hasColumns && cells.Count(cell => cell.Length > 0) > 1;
+        using var parser = new CsvParser(new StringReader(line), new CsvConfiguration(CultureInfo.InvariantCulture)
+        {
+            Delimiter = $"{separator}",
+            TrimOptions = TrimOptions.Trim,
+            BadDataFound = null,
+        });
+        return parser.Read() ? Array.ConvertAll(parser.Record!, ColumnOf) : [];
     }
 
-    private IEnumerable<int> PlacesIn(string line, string[] columns) =>
-        columns.Select(column => Array.IndexOf(CellsOf(line), ColumnOf(column)));
+    /// <summary>The separators that a line can have. First comes the one that gives most lines below it as many cells.</summary>
+    private static IEnumerable<char> SeparatorsAt(IReadOnlyList<string> lines, int index)
+    {
+        if (SeparatorOf(lines[0]) is { } named) return [named];
 
-    private string[] CellsOf(string line) => Array.ConvertAll(line[..Math.Min(line.Length, LineLengthMax)].Split(Separator), ColumnOf);
+        // Texts and numbers contain commas, so the comma loses a tie.
+        return "\t;|,".Where(separator => CellsOf(lines[index], separator).Length > 1).OrderByDescending(LinesAsWide).DefaultIfEmpty(',');
+
+        int LinesAsWide(char separator)
+        {
+            var width = CellsOf(lines[index], separator).Length;
+            return lines.Skip(index).Count(line => CellsOf(line, separator).Length == width);
+        }
+    }
 }

@@ -12,14 +12,14 @@ internal sealed class CsvKeyWriter : IDisposable
     private readonly CsvWriter _csv;
     private readonly string[] _columns;
 
-    /// <summary>Writes the header, with the columns that keys of this data type need.</summary>
-    public CsvKeyWriter(TextWriter text, string datatype)
+    /// <summary>Writes the header, with the columns that keys of this data type need, and some <see cref="SchemaMembers"/>.</summary>
+    public CsvKeyWriter(TextWriter text, string datatype, params IEnumerable<string> schemaColumns)
     {
         // Without a byte order mark, Excel does not read the file as UTF-8.
         text.Write('\uFEFF');
         _csv = new CsvWriter(text, CultureInfo.InvariantCulture, leaveOpen: true);
         string[] ofDatatype = datatype switch { "limit" => ["initial"], "register" or "string" => ["encoding"], _ => [] };
-        _columns = ["type", "bucket", "key", "datatype", "value", .. ofDatatype, "expires"];
+        _columns = ["type", "bucket", "key", "datatype", "value", .. ofDatatype, "expires", .. schemaColumns];
         WriteRow(_columns);
     }
 
@@ -38,7 +38,8 @@ internal sealed class CsvKeyWriter : IDisposable
             "value" => value.Text,
             "initial" => key.Initial?.ToString(CultureInfo.InvariantCulture),
             "encoding" => value.IsBase64 ? "base64" : null,
-            _ => key.ExpiresText,
+            "expires" => key.ExpiresText,
+            _ => CsvText.Protect(SchemaMembers.JsonOf(key, column) ?? string.Empty),
         }));
     }
 

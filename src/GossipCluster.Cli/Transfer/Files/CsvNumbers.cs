@@ -8,8 +8,8 @@ internal static partial class CsvNumbers
 {
     private const string Whole = @"\A-?(0|[1-9][0-9]{0,17}|[1-9][0-9]{0,2}(?<group>[.,'\u2019\p{Zs}][0-9]{3}){1,5}?)";
 
-    // Spreadsheets shorten long ids to 1.2E+11, so such large exponents are left to CsvText, which refuses them.
-    private const string Exponent = @"((e[+-]|E-)[0-9]{1,3}|E\+0?[0-9])?\z";
+    // An exponent needs a sign or a fraction before it, because 1e5 and 12E3 are more often codes.
+    private const string Exponent = @"(([eE][+-]|(?<=[.,][0-9]+)[eE])[0-9]{1,3})?\z";
 
     /// <summary>The number as JSON; null if the cell has no number with this decimal mark.</summary>
     public static string? JsonOf(string cell, char mark, out bool isGrouped)

@@ -5,112 +5,178 @@ using CsvHelper.Configuration;
 namespace GossipCluster.Cli.Transfer.Files;
 
 /// <summary>Finds the header of a CSV file, and reads the rows below it. A subclass says what their cells mean.</summary>
-internal abstract class CsvRowReader : KeyFileReader
+internal abstract class CsvRowReader(TextSource source, string? type, string? bucket, CsvOptions options) : KeyFileReader(type, bucket)
 {
+    protected const string NoHeaderAdvice = "If the file has no header, name its columns: --columns id,name";
+
     // The largest value in UTF-16 with every character quoted, and what the parser reads ahead.
     private const int RowBytesMax = 48 << 20;
 
     // As many as a spreadsheet has.
     private const int ColumnsMax = 16_384;
 
-    private readonly TextSource _source;
-    private StreamReader _text;
+    private CsvHeader _header = new(Line: 1, Separator: ',');
+    private CsvQuoting _quoting;
     private CsvParser? _parser;
-    private long _linesAbove;
+    private bool _hasJoinedRows;
 
-    protected CsvRowReader(TextSource source, string? type, string? bucket)
-        : base(type, bucket) => (_source, _text) = (source, source.Open(CheckSize));
+    protected CsvCell[] Row { get; private set; } = [];
 
-    protected string[] Row { get; private set; } = [];
+    protected char Separator => _header.Separator;
 
     public override bool MoveNext()
     {
         if (_parser is null) ReadHeader();
         while (ReadRow())
         {
-            if (!Array.TrueForAll(Row, string.IsNullOrWhiteSpace)) return true;
+            if (Array.Exists(Row, cell => !string.IsNullOrWhiteSpace(cell.Text))) return true;
         }
 
         return false;
     }
 
-    public override void Dispose()
-    {
-        _parser?.Dispose();
-        _text.Dispose();
-    }
+    public override void Dispose() => _parser?.Dispose();
 
-    /// <summary>Runs before the first row, and must call <see cref="StartAt"/>.</summary>
+    /// <summary>Runs before the first row, and must call <see cref="Start"/>.</summary>
     protected abstract void ReadHeader();
 
-    /// <summary>Finds the first line that names all these columns.</summary>
-    protected CsvHeader FindHeader(string[] columns)
+    /// <summary>Finds the header and the quoting. The header becomes the current row.</summary>
+    /// <param name="needed">The columns that the header must have; null if any will do.</param>
+    protected void Start(NameList? needed)
     {
-        var lines = new List<string>();
-        while (lines.Count < CsvHeader.LinesMax && _text.ReadLine() is { } next)
-        {
-            lines.Add(next);
-            if (CsvHeader.EndOf(lines, columns) is not { } header) continue;
-            foreach (var (index, line) in lines.SkipLast(1).Index())
-            {
-                Line = index + 1;
-                if (header.IsData(line, next, columns))
-                {
-                    throw new InvalidDataException($"This looks like a key, but the header is below, on line {header.Line}. "
-                        + "If it is a title, delete it. Otherwise, move the header to the top.");
-                }
+        List<string> lines = [.. Lines().Take(CsvHeader.LinesMax).Select(line => line[..Math.Min(line.Length, CsvHeader.LineLengthMax)])];
+        Line = 1;
+        if (CsvHeader.Find(lines, _ => true) is null) throw new InvalidDataException("The file is empty.");
 
-                if (CsvHeader.SeparatorOf(line) is null && line.Any(char.IsLetterOrDigit))
-                    Note($"Line {Line} is above the header, and is ignored.");
-            }
-
-            return header;
-        }
-
-        var names = $"{(columns.Length == 1 ? "column" : "columns")} {string.Join(" and ", columns.Select(FileKey.Quote))}";
-        throw new InvalidDataException(lines.Count == 0 ? "The file is empty."
-            : $"There is no header with the {names}. The file begins with {FileKey.Quote(lines[0])}.");
+        _header = options.Columns is { } names ? CsvHeader.FindFirstRow(lines, names.Count) : FindHeader(lines, needed);
+        _quoting = options.Quoting ?? DetectQuoting();
+        Rewind();
     }
 
-    /// <summary>Goes to the header, which becomes the current row.</summary>
-    protected void StartAt(CsvHeader header)
+    /// <summary>Goes back to the header, which becomes the current row.</summary>
+    protected void Rewind()
     {
-        (_linesAbove, Line) = (header.Line - 1, header.Line);
         _parser?.Dispose();
-        _text.Dispose();
-        _text = _source.Open(CheckSize);
-        for (var line = 1; line < header.Line; line++) _text.ReadLine();
-        _parser = new CsvParser(_text, new CsvConfiguration(CultureInfo.InvariantCulture)
+        _parser = null;
+        var text = source.Open(CheckSize);
+        for (Line = 1; Line < _header.Line; Line++) text.ReadLine();
+        _parser = new CsvParser(text, new CsvConfiguration(CultureInfo.InvariantCulture)
         {
-            Delimiter = $"{header.Separator}",
+            Delimiter = $"{Separator}",
+            Mode = _quoting == CsvQuoting.Quotes ? CsvMode.RFC4180 : CsvMode.NoEscape,
             IgnoreBlankLines = false,
-            TrimOptions = header.IsPadded ? TrimOptions.Trim : TrimOptions.None,
-            BadDataFound = _ => throw BadQuotes(),
+            TrimOptions = _header.IsPadded ? TrimOptions.Trim : TrimOptions.None,
+            BadDataFound = RequirePlainQuote,
         });
-        ReadRow();
+        if (options.Columns is { } names) Row = [.. names.Select(name => new CsvCell(name))];
+        else ReadRow();
     }
 
-    /// <summary>A space around a name is more often a slip than a part of it, and neither reading is safe.</summary>
-    protected static string NameOf(string cell, string column)
+    /// <summary>Says how the file is read.</summary>
+    protected void NoteForm()
     {
-        return cell.StartsWith('\'') || cell.AsSpan().Trim().Length == cell.Length ? CsvText.Restore(cell, column)
-            : throw new InvalidDataException(
-                $"{column} {FileKey.Quote(cell)} begins or ends with a space. Remove the space, or put an apostrophe before the {column}.");
+        var separator = Separator == '\t' ? "tabs" : FileKey.Quote($"{Separator}");
+        var quoting = _quoting switch
+        {
+            CsvQuoting.Quotes => "Cells can be in quotes",
+            CsvQuoting.None => "All quotes are text",
+            _ => "All quotes are text, and backslashes begin escapes",
+        };
+        var option = _quoting.ToString().ToLowerInvariant();
+        Note($"The file is read as {source.EncodingName}, with {separator} between cells. {quoting} (--quoting {option}).");
+    }
+
+    /// <summary>Without quotes, a space around a name is more often a slip than a part of it, and neither reading is safe.</summary>
+    protected static void RequireNoOuterSpace(CsvCell cell, string column, string advice)
+    {
+        if (cell.IsQuoted || cell.Text.AsSpan().Trim().Length == cell.Text.Length) return;
+        throw new InvalidDataException($"{column} {FileKey.Quote(cell.Text)} begins or ends with a space. Remove the space, or {advice}.");
     }
 
     protected InvalidDataException TooManyCells() =>
-        new($"The row has more cells than the header names. A text or number with {FileKey.Quote(_parser!.Delimiter)} needs quotes.");
+        new($"The row has more cells than the header names. A text or number with {FileKey.Quote($"{Separator}")} needs quotes.");
+
+    private CsvHeader FindHeader(List<string> lines, NameList? needed)
+    {
+        var header = needed is null ? CsvHeader.FindAny(lines) : CsvHeader.Find(lines, cells => !needed.PlacesIn(cells).Contains(-1));
+        if (header is null)
+        {
+            throw new InvalidDataException(
+                $"There is no header with the {needed?.AsColumns}. The file begins with {FileKey.Quote(lines[0])}. {NoHeaderAdvice}");
+        }
+
+        var places = needed?.PlacesIn(CsvHeader.CellsOf(lines[header.Line - 1], header.Separator)) ?? [];
+        foreach (var (index, line) in lines.Take(header.Line - 1).Index())
+        {
+            Line = index + 1;
+            var cells = CsvHeader.CellsOf(line, header.Separator);
+            var hasKey = Array.TrueForAll(places, place => place < cells.Length && cells[place].Length > 0);
+            if (hasKey && cells.Count(cell => cell.Length > 0) > 1)
+            {
+                throw new InvalidDataException($"This looks like a key, but the header is below, on line {header.Line}. "
+                    + "If it is a title, delete it. Otherwise, move the header to the top.");
+            }
+
+            if (CsvHeader.SeparatorOf(line) is null && line.Any(char.IsLetterOrDigit))
+                Note($"Line {Line} is above the header, and is ignored.");
+        }
+
+        return header;
+    }
+
+    private CsvQuoting DetectQuoting()
+    {
+        if (Separator is not ('\t' or '|')) return CsvQuoting.Quotes;
+
+        var survey = new QuotingSurvey(Separator);
+        foreach (var line in Lines().Skip(_header.Line - 1)) survey.Observe(line);
+        if (survey is { MayHaveEscapes: true, Quoting: not CsvQuoting.Backslash })
+            Note(@"Backslashes are text. If \n means a line break, as in files of PostgreSQL and MySQL, add --quoting backslash.");
+        return survey.Quoting;
+    }
+
+    private IEnumerable<string> Lines()
+    {
+        using var text = source.Open(CheckSize);
+        for (Line = 1; text.ReadLine() is { } line; Line++)
+        {
+            yield return line;
+            source.BeginRecord();
+        }
+    }
 
     private bool ReadRow()
     {
-        Line = _linesAbove + _parser!.RawRow + 1;
-        _source.BeginRecord();
+        var linesBefore = _parser!.RawRow;
+        Line = _header.Line + (long)linesBefore;
+        source.BeginRecord();
         if (!_parser.Read()) return false;
 
-        // The parser accepts a file that ends inside quotes, if its last character is a quote.
-        if (_parser.RawRecord.AsSpan().Count('"') % 2 != 0) throw BadQuotes();
-        Row = _parser.Record!;
+        var texts = _parser.Record!;
+        Row = _quoting switch
+        {
+            CsvQuoting.Quotes => CsvCell.OfQuoted(texts, _parser.RawRecord, Separator),
+            CsvQuoting.None => Array.ConvertAll(texts, text => new CsvCell(text)),
+            _ => Array.ConvertAll(texts, CsvCell.OfEscaped),
+        };
+        if (_parser.RawRow > linesBefore + 1 && !_hasJoinedRows) NoteJoinedRows(_parser.RawRecord);
         return true;
+    }
+
+    /// <summary>Two stray quotes make one valid cell of all that is between them. Its first line then has the cells of a row.</summary>
+    private void NoteJoinedRows(ReadOnlySpan<char> row)
+    {
+        row = row.TrimEnd("\r\n");
+        var firstLine = row[..(row.IndexOfAny('\r', '\n') + 1)];
+        var lastLine = row[(row.LastIndexOfAny('\r', '\n') + 1)..];
+        _hasJoinedRows = firstLine.Count(Separator) == Row.Length - 1 && lastLine.Count(Separator) == Row.Length - 1;
+        if (_hasJoinedRows) Note($"A cell in quotes joins line {Line} with lines that look like rows. If they are, add --quoting none.");
+    }
+
+    /// <summary>A quote inside a cell, such as an inch mark, has only one meaning.</summary>
+    private static void RequirePlainQuote(BadDataFoundArgs cell)
+    {
+        if (cell.Field.AsSpan().TrimStart(' ').StartsWith('"')) throw CsvCell.BadQuotes();
     }
 
     private void CheckSize(long bytes)
@@ -119,7 +185,4 @@ internal abstract class CsvRowReader : KeyFileReader
             throw new InvalidDataException($"The row has more than {RowBytesMax >> 20} MiB. Is a closing quote missing?");
         if (_parser?.Count > ColumnsMax) throw new InvalidDataException($"The row has more than {ColumnsMax} cells.");
     }
-
-    private static InvalidDataException BadQuotes() =>
-        new("A quote is not closed, or is in the wrong place. Put the whole cell in quotes, and double the quotes inside it.");
 }

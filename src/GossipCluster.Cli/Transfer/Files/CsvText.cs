@@ -9,6 +9,8 @@ namespace GossipCluster.Cli.Transfer.Files;
 /// </remarks>
 internal static partial class CsvText
 {
+    public const string ApostropheAdvice = "put an apostrophe before it";
+
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant;
     private const string Signs = @"=+\-@\uFF1D\uFF0B\uFF0D\uFF20";
     private const string Separator = @"(?<=[;\t\r\n])";
@@ -22,17 +24,31 @@ internal static partial class CsvText
     public static string Protect(string text) =>
         (NeedsApostrophe().IsMatch(text) ? "'" : string.Empty) + BeforeFormula().Replace(text, "'");
 
-    /// <summary>The text of a cell. An apostrophe that <see cref="Protect"/> would not have written is part of it.</summary>
+    /// <summary>True for what a spreadsheet writes in place of a long id, or of a text that it took for a formula.</summary>
+    public static bool IsDamaged(string cell) => Damaged().IsMatch(cell) && !cell.Contains("E+0", StringComparison.Ordinal);
+
+    /// <exception cref="InvalidDataException">A spreadsheet has replaced the text.</exception>
+    public static void RequireUndamaged(string cell, string column, string advice)
+    {
+        if (!IsDamaged(cell)) return;
+        throw new InvalidDataException(
+            $"{column} is {FileKey.Quote(cell)}, which a spreadsheet writes in place of the real text. Format the column as text, "
+            + $"and enter it again. If this is the real value, {advice}.");
+    }
+
+    /// <summary>The text of a cell that no export has written. An apostrophe is part of it, unless the rest would be refused.</summary>
+    /// <exception cref="InvalidDataException">A spreadsheet has replaced the text.</exception>
+    public static string Keep(string cell, string column)
+    {
+        RequireUndamaged(cell, column, ApostropheAdvice);
+        return cell is ['\'', .. var rest] && IsDamaged(rest) ? rest : cell;
+    }
+
+    /// <summary>The text of a cell of an export. An apostrophe that <see cref="Protect"/> would not have written is part of it.</summary>
     /// <exception cref="InvalidDataException">A spreadsheet has replaced the text.</exception>
     public static string Restore(string cell, string column)
     {
-        if (Damaged().IsMatch(cell))
-        {
-            throw new InvalidDataException(
-                $"{column} is {FileKey.Quote(cell)}, which a spreadsheet writes in place of the real text. Format the column as text, "
-                + "and enter it again. If this is the real text, put an apostrophe before it.");
-        }
-
+        RequireUndamaged(cell, column, ApostropheAdvice);
         var text = ApostropheBeforeFormula().Replace(cell, string.Empty);
         return text.StartsWith('\'') && NeedsApostrophe().IsMatch(text.AsSpan(1)) ? text[1..] : text;
     }
@@ -46,6 +62,6 @@ internal static partial class CsvText
     [GeneratedRegex($"{Separator}'{Formula}", Options, Timeout.Infinite)]
     private static partial Regex ApostropheBeforeFormula();
 
-    [GeneratedRegex($@"\A({Damage})", Options, Timeout.Infinite)]
+    [GeneratedRegex($@"\A({Damage})", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Damaged();
 }

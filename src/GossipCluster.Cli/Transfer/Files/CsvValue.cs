@@ -12,6 +12,9 @@ namespace GossipCluster.Cli.Transfer.Files;
 /// <param name="IsBase64">True if the cell has bytes in base64.</param>
 internal sealed partial record CsvValue(string Text, bool IsBase64 = false)
 {
+    /// <summary>True if an export has written the cell, with apostrophes that protect it from spreadsheets.</summary>
+    public bool IsProtected { get; init; } = true;
+
     /// <summary>True if a value of this data type or Redis type fits into a cell.</summary>
     public static bool IsFlat(string datatype) => datatype is "counter" or "limit" or "flag" or "register" or "string";
 
@@ -43,7 +46,8 @@ internal sealed partial record CsvValue(string Text, bool IsBase64 = false)
     public JsonElement ToJson(string datatype) => datatype switch
     {
         "register" or "string" when IsBase64 => Decode(CsvText.Restore(Text.Trim(), "value")),
-        "register" or "string" => JsonSerializer.SerializeToElement(CsvText.Restore(Text, "value")),
+        "register" or "string" when IsProtected => JsonSerializer.SerializeToElement(CsvText.Restore(Text, "value")),
+        "register" or "string" => JsonSerializer.SerializeToElement(CsvText.Keep(Text, "value")),
         _ when !IsFlat(datatype) => throw new InvalidDataException($"A {datatype} does not fit into a cell. Use JSON Lines."),
         _ when IsBase64 => throw new InvalidDataException($"A {datatype} cannot be in base64."),
         "flag" => JsonSerializer.SerializeToElement(Text.Trim().ToUpperInvariant() switch

@@ -1,16 +1,27 @@
 namespace GossipCluster.Cli.Transfer.Files;
 
 /// <summary>How the rows or objects of an ordinary file become documents.</summary>
-/// <param name="Key">The column or member that has the key. In JSON, it can be a pointer such as <c>/_id/$oid</c>.</param>
-internal sealed record DocumentLayout(string Key)
+/// <param name="Key">The columns or members that have the key, as a <see cref="NameList"/>; null to generate keys.</param>
+internal sealed record DocumentLayout(string? Key)
 {
     public const string Datatype = "document";
 
     /// <summary>For a file that does not have the form of an export.</summary>
-    public const string Advice = "To import each row or object as a document, name the column or member that has its key: --key NAME";
+    public const string Advice =
+        "To import each row or object as a document, name the column or member that has its key with --key NAME, or add --generate-keys.";
 
-    /// <summary>The columns whose cells are taken as they are.</summary>
-    public IReadOnlyList<string> TextColumns { get; init; } = [];
+    /// <summary>For a file in which several documents have the same key.</summary>
+    public const string DuplicateAdvice =
+        "If these are different documents, combine columns as in --key order,line or use --generate-keys.";
+
+    /// <summary>The columns whose cells are taken as they are, as a <see cref="NameList"/>.</summary>
+    public string TextColumns { get; init; } = string.Empty;
+
+    /// <summary>The only text that means a missing value; null to guess.</summary>
+    public string? NullText { get; init; }
+
+    /// <summary>True if the wrappers of <see cref="ExtendedJson"/> stay in the documents.</summary>
+    public bool KeepsWrappers { get; init; }
 
     /// <summary>A point or a comma; null to accept only numbers that have one meaning.</summary>
     public char? DecimalMark { get; init; }

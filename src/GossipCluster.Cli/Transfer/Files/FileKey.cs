@@ -37,6 +37,12 @@ internal sealed record FileKey(string Type, string Bucket, string Key, string? D
     /// <summary>The indexes of its bucket type. Only the first key of an export has them.</summary>
     public IReadOnlyList<string>? Indexes { get; init; }
 
+    /// <summary>The properties of its bucket type that are not the defaults. Only the first key of an export has them.</summary>
+    public PropertySet Props { get; init; } = PropertySet.None;
+
+    /// <summary>The properties in which its bucket differs from the type. Only the first key of each bucket has them.</summary>
+    public PropertySet BucketProps { get; init; } = PropertySet.None;
+
     /// <summary>The name in messages.</summary>
     public string Name => $"{Type}/{Bucket}/{Key}";
 

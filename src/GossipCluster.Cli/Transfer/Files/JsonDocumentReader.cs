@@ -14,7 +14,8 @@ internal sealed class JsonDocumentReader : KeyFileReader
     private readonly TextSource _source;
     private readonly StreamReader _text;
     private readonly JsonObjects _objects;
-    private readonly string _keyName;
+    private readonly JsonKey? _key;
+    private readonly bool _keepsWrappers;
     private readonly bool _isOneLine;
     private string _object = string.Empty;
     private long _count;
@@ -23,12 +24,15 @@ internal sealed class JsonDocumentReader : KeyFileReader
         : base(type, bucket)
     {
         _source = source;
-        _keyName = layout.Key;
+        _key = layout.Key is null ? null : new JsonKey(new NameList(layout.Key));
+        _keepsWrappers = layout.KeepsWrappers;
         _isOneLine = IsArrayOnOneLine(source);
         _text = source.Open(CheckSize);
         _objects = new JsonObjects(_text);
         if (_isOneLine) Unit = "object";
-        if (layout.TextColumns.Count > 0 || layout.DecimalMark is not null) Note("--text and --decimal are ignored for JSON.");
+        if (_key is null) Note(DocumentKeys.NoteOnGenerated(source));
+        if (layout is not { TextColumns: "", DecimalMark: null, NullText: null })
+            Note("--text, --decimal and --null are ignored for JSON.");
     }
 
     public override bool MoveNext()
@@ -50,13 +54,17 @@ internal sealed class JsonDocumentReader : KeyFileReader
             var document = JsonElement.Parse(_object, Options);
             var names = document.EnumerateObject().Select(member => member.Name);
             if (_count == 1 && DocumentLayout.NoteOnCapitals(names) is { } capitals) Note(capitals);
-            return new FileKey(Type!, Bucket!, KeyOf(document), DocumentLayout.Datatype, document);
+
+            var key = _key?.Of(document, isFirst: _count == 1) ?? DocumentKeys.Generate(_source, _count);
+            return new FileKey(Type!, Bucket!, key, DocumentLayout.Datatype, WithoutWrappers(document));
         }
         catch (Exception wrong) when (wrong is JsonException or InvalidOperationException)
         {
             if (!_isOneLine) Line += (wrong as JsonException)?.LineNumber ?? 0;
             var cause = wrong.Message.Split([" LineNumber:", " which is not supported in this mode"], StringSplitOptions.None)[0];
-            throw new InvalidDataException($"This is not valid JSON: {cause}", wrong);
+            var isFromShell = _object.Contains("ObjectId(", StringComparison.Ordinal);
+            var advice = isFromShell ? " MongoDB's shell does not print JSON. Use mongoexport, or EJSON.stringify." : null;
+            throw new InvalidDataException($"This is not valid JSON: {cause}{advice}", wrong);
         }
     }
 
@@ -76,35 +84,11 @@ internal sealed class JsonDocumentReader : KeyFileReader
             throw new InvalidDataException($"The object has more than {ObjectBytesMax >> 20} MiB. Is a closing brace missing?");
     }
 
-    private string KeyOf(JsonElement document)
+    private JsonElement WithoutWrappers(JsonElement document)
     {
-        var key = document;
-        foreach (var name in KeyPath())
-        {
-            if (key.ValueKind != JsonValueKind.Object || !key.TryGetProperty(name, out var member)) throw NoKey(document);
-            key = member;
-        }
+        if (_keepsWrappers || !_object.Contains('$') || !ExtendedJson.HasWrappers(document)) return document;
 
-        if (key.ValueKind == JsonValueKind.String) return JsonValues.Text(key, "The key");
-        if (key.ValueKind == JsonValueKind.Number) return key.GetRawText();
-
-        var advice = key.ValueKind == JsonValueKind.Object ? " Name a member inside it with a pointer, such as --key '/_id/$oid'." : null;
-        throw new InvalidDataException($"The key must be a string or a number, not {FileKey.Quote(key.GetRawText())}.{advice}");
-    }
-
-    private IEnumerable<string> KeyPath()
-    {
-        if (!_keyName.StartsWith('/')) return [_keyName];
-        return _keyName[1..].Split('/')
-            .Select(name => name.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal));
-    }
-
-    private InvalidDataException NoKey(JsonElement document)
-    {
-        var members = document.EnumerateObject();
-        var names = FileKey.Quote(string.Join(", ", members.Select(member => member.Name)));
-        var mayBeEnvelope = _count == 1 && members.Any(member => member.Value.ValueKind == JsonValueKind.Array);
-        var advice = mayBeEnvelope ? " If the documents are in an array inside it, save that array as a file: jq .MEMBER" : null;
-        return new InvalidDataException($"The object has no member {FileKey.Quote(_keyName)} for its key. It has {names}.{advice}");
+        Note(ExtendedJson.Note);
+        return ExtendedJson.Unwrap(document);
     }
 }

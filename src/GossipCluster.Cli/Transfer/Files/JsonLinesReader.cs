@@ -7,7 +7,7 @@ internal sealed class JsonLinesReader : KeyFileReader
 {
     private static readonly JsonDocumentOptions Strict = new() { AllowDuplicateProperties = false };
     private static readonly string[] Members =
-        ["type", "bucket", "key", "datatype", "value", "expires", "initial", "registers", "hash_function", "atomic", "indexes"];
+        ["type", "bucket", "key", "datatype", "value", "expires", "initial", "registers", "hash_function", .. SchemaMembers.Names];
 
     private readonly TextSource _source;
     private readonly StreamReader _text;
@@ -62,7 +62,7 @@ internal sealed class JsonLinesReader : KeyFileReader
             Note($"The member {FileKey.Quote(member.Name)} is ignored.");
         }
 
-        return new FileKey(
+        var key = new FileKey(
             Type ?? TextOf(json, "type") ?? throw new InvalidDataException("The member 'type' is missing. Add it, or use --type."),
             Bucket ?? TextOf(json, "bucket") ?? throw new InvalidDataException("The member 'bucket' is missing. Add it, or use --bucket."),
             TextOf(json, "key") ?? throw new InvalidDataException("The member 'key' is missing."),
@@ -73,21 +73,14 @@ internal sealed class JsonLinesReader : KeyFileReader
             Initial = json.TryGetProperty("initial", out var initial) ? JsonValues.Whole(initial, "initial") : null,
             Registers = TextOf(json, "registers"),
             HashFunction = TextOf(json, "hash_function"),
-            IsAtomic = json.TryGetProperty("atomic", out var atomic) && IsTrue(atomic, "atomic"),
-            Indexes = json.TryGetProperty("indexes", out var indexes) ? IndexesOf(indexes) : null,
         };
+        foreach (var name in SchemaMembers.Names)
+        {
+            if (json.TryGetProperty(name, out var member)) key = SchemaMembers.Read(key, name, member);
+        }
+
+        return key;
     }
-
-    private static string[]? IndexesOf(JsonElement json) => json.ValueKind == JsonValueKind.Null
-        ? null
-        : [.. JsonValues.Items(json, "indexes").Select(index => JsonValues.Text(index, "An index"))];
-
-    private static bool IsTrue(JsonElement flag, string name) => flag.ValueKind switch
-    {
-        JsonValueKind.True => true,
-        JsonValueKind.False or JsonValueKind.Null => false,
-        _ => throw new InvalidDataException($"{name} must be true or false."),
-    };
 
     private static string? TextOf(JsonElement json, string name) =>
         json.TryGetProperty(name, out var text) && text.ValueKind != JsonValueKind.Null ? JsonValues.Text(text, name) : null;

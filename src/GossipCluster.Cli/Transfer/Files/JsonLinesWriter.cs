@@ -29,11 +29,11 @@ internal static class JsonLinesWriter
             if (key.Registers is { } registers) json.WriteString("registers", registers);
             if (key.HashFunction is { } function) json.WriteString("hash_function", function);
             if (key.Expires is not null) json.WriteString("expires", key.ExpiresText);
-            if (key.IsAtomic) json.WriteBoolean("atomic", true);
-            if (key.Indexes is { } indexes)
+            foreach (var name in SchemaMembers.Names)
             {
-                json.WritePropertyName("indexes");
-                JsonSerializer.Serialize(json, indexes);
+                if (SchemaMembers.JsonOf(key, name) is not { } member) continue;
+                json.WritePropertyName(name);
+                json.WriteRawValue(member);
             }
 
             json.WriteEndObject();

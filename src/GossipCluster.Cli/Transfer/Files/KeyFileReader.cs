@@ -6,7 +6,7 @@ namespace GossipCluster.Cli.Transfer.Files;
 /// <param name="bucket">The same for the bucket.</param>
 internal abstract class KeyFileReader(string? type, string? bucket) : IDisposable
 {
-    private const int NotesMax = 10;
+    private const int NotesMax = 100;
 
     private readonly List<string> _notes = [];
 
@@ -16,7 +16,7 @@ internal abstract class KeyFileReader(string? type, string? bucket) : IDisposabl
     /// <summary>What <see cref="Line"/> counts. In a file that has all its keys on one line, that is something else.</summary>
     public string Unit { get; protected set; } = "line";
 
-    /// <summary>Sentences about parts of the file that are not imported.</summary>
+    /// <summary>Sentences about what the reader has guessed, and what it ignores.</summary>
     public IReadOnlyList<string> Notes => _notes;
 
     protected string? Type => type;
@@ -24,19 +24,19 @@ internal abstract class KeyFileReader(string? type, string? bucket) : IDisposabl
     protected string? Bucket => bucket;
 
     /// <summary>Chooses the format by the first character, and then by the name of the file.</summary>
-    public static KeyFileReader Of(TextSource source, string? type, string? bucket, DocumentLayout? documents = null)
+    public static KeyFileReader Of(TextSource source, string? type, string? bucket, CsvOptions csv, DocumentLayout? documents)
     {
         using var start = source.Open(_ => { });
         var first = start.Read();
         while (first is ' ' or '\t' or '\r' or '\n') first = start.Read();
         var isJson = first == '{' || Path.GetExtension(source.Path).ToUpperInvariant() is ".JSON" or ".JSONL" or ".NDJSON";
-        if (documents is null) return isJson ? new JsonLinesReader(source, type, bucket) : new CsvKeyReader(source, type, bucket);
+        if (documents is null) return isJson ? new JsonLinesReader(source, type, bucket) : new CsvKeyReader(source, type, bucket, csv);
 
         // The name of a column can begin with a bracket too.
         var isArray = first == '[' && !char.IsLetter((char)start.Peek());
         return isJson || isArray
             ? new JsonDocumentReader(source, type, bucket, documents)
-            : new CsvDocumentReader(source, type, bucket, documents);
+            : new CsvDocumentReader(source, type, bucket, csv, documents);
     }
 
     /// <summary>Moves to the next key. If it throws, the rest of the file cannot be read.</summary>

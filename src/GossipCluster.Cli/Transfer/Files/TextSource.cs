@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using GossipCluster.Cli.Paths;
 
@@ -7,6 +8,7 @@ namespace GossipCluster.Cli.Transfer.Files;
 internal sealed class TextSource : IDisposable
 {
     private const int BufferBytes = 64 << 10;
+    private const int HashBytes = 8;
 
     private static readonly Encoding Utf8 = new UTF8Encoding(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true);
     private static readonly Encoding Utf16 = new UnicodeEncoding(bigEndian: false, byteOrderMark: true, throwOnInvalidBytes: true);
@@ -39,6 +41,11 @@ internal sealed class TextSource : IDisposable
     }
 
     public string Path { get; }
+
+    public string EncodingName => _encoding.WebName;
+
+    /// <summary>The start of the SHA-256 of the file, in hex. It does not disturb an open reader.</summary>
+    public string Hash => field ??= ComputeHash();
 
     /// <summary>True if another program has written to the file since it was opened.</summary>
     public bool HasChanged => Version != _version;
@@ -99,6 +106,20 @@ internal sealed class TextSource : IDisposable
     }
 
     public void Dispose() => _file.Dispose();
+
+    private string ComputeHash()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        var buffer = new byte[BufferBytes];
+        var offset = 0L;
+        while (RandomAccess.Read(_file.SafeFileHandle, buffer, offset) is > 0 and var length)
+        {
+            hash.AppendData(buffer, 0, length);
+            offset += length;
+        }
+
+        return Convert.ToHexStringLower(hash.GetHashAndReset(), 0, HashBytes);
+    }
 
     private bool HasZeroAtStart(byte[] buffer)
     {

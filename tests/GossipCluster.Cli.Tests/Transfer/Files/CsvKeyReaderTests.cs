@@ -100,6 +100,10 @@ public sealed class CsvKeyReaderTests : IDisposable
     [Theory]
     [InlineData("registers", " 12,5 ", "\" 12,5 \"")]
     [InlineData("registers", "'tis", "\"'tis\"")]
+    [InlineData("registers", "'@ann' said", "\"'@ann' said\"")]
+    [InlineData("registers", "''x''", "\"''x''\"")]
+    [InlineData("registers", "'#N/A", "\"#N/A\"")]
+    [InlineData("registers", "24\"", "\"24\\\"\"")]
     [InlineData("registers", "", "\"\"")]
     [InlineData("flags", "TRUE", "true")]
     [InlineData("flags", "0", "false")]
@@ -115,7 +119,8 @@ public sealed class CsvKeyReaderTests : IDisposable
     {
         var (_, notes) = await Scratch.ReadAsync(_scratch.Save("a.csv", "Title\nkey,value,TTL\na,1,60\n"), "counters", "b");
 
-        Assert.Equal(["Line 1 is above the header, and is ignored.", "The column 'ttl' is ignored."], notes);
+        const string Form = "The file is read as utf-8, with ',' between cells. Cells can be in quotes (--quoting quotes).";
+        Assert.Equal(["Line 1 is above the header, and is ignored.", Form, "The column 'ttl' is ignored."], notes);
     }
 
     [Theory]

@@ -14,7 +14,7 @@ public sealed class DocumentReaderTests : IDisposable
     [Theory]
     [InlineData("id,name,price\n007,Thé},4.50\n8,,2")]
     [InlineData("id;name;price\r\n007;Thé};4,50\r\n\r\n;;\r\n8;;2\r\n")]
-    [InlineData("sep=;\rProducts;;\r`id`;`name`;`price`;\r`'007`;`Thé}`;`4.50`;\r8;;2;\r")]
+    [InlineData("sep=;\rProducts;;\r`id`;`name`;`price`;\r`007`;`Thé}`;`4.50`;\r8;;2;\r")]
     [InlineData("\tid\tname\tprice\n0\t007\tThé}\t4.50\n1\t8\t\t2\n")]
     [InlineData("id, name, price\n007, Thé}, 4.50\n8, , 2\n")]
     [InlineData("{`id`:`007`,`name`:`Thé}`,`price`:4.50}\r\n\r\n\uFEFF{`id`:`8`,`price`:2}")]
@@ -38,7 +38,8 @@ public sealed class DocumentReaderTests : IDisposable
     [InlineData("1", "+4930", null, "`1` `+4930`")]
     [InlineData("1", "12345678901234567890", null, "`1` `12345678901234567890`")]
     [InlineData("1", "12E3", null, "`1` `12E3`")]
-    [InlineData("12.0", "1.5E+03", null, "12 1.5E+03")]
+    [InlineData("12.0", "1.5E+03", null, "12.0 1.5E+03")]
+    [InlineData("12.0", "7.0", null, "12 7")]
     [InlineData("1.234,25", "1 000,5", null, "1234.25 1000.5")]
     [InlineData("TRUE", "false", null, "true false")]
     [InlineData("1,250", "\u22122,5", null, "1.250 -2.5")]
@@ -56,10 +57,10 @@ public sealed class DocumentReaderTests : IDisposable
     [Fact]
     public async Task The_import_says_which_columns_have_numbers_and_why_one_has_not()
     {
-        var (keys, notes) = await ReadAsync("id,zip,size\n1,10115,4\n2,20095,n/a\n", ById with { TextColumns = ["Zip"] });
+        var (keys, notes) = await ReadAsync("id,zip,size\n1,10115,4\n2,20095,XL\n", ById with { TextColumns = "Zip" });
 
         Assert.Equal("""{"id":1,"zip":"10115","size":"4"}""", keys[0].Value.GetRawText());
-        Assert.Equal(["Columns with numbers: 'id'.", "The column 'size' is imported as text, because line 3 has 'n/a'."], notes);
+        Assert.Equal(["Columns with numbers: 'id'.", "The column 'size' is imported as text, because line 3 has 'XL'."], notes.Skip(1));
     }
 
     [Fact]
@@ -67,9 +68,9 @@ public sealed class DocumentReaderTests : IDisposable
     {
         var (keys, notes) = await ReadAsync("id,Paid\n1.0,TRUE\n2.0,NA\n3.0,NA\n", ById);
 
-        Assert.Equal("1", keys[0].Key);
-        Assert.StartsWith("Names keep their case, as in 'Paid'", notes[0], StringComparison.Ordinal);
-        Assert.Contains("The column 'Paid' is imported as text, because line 3 has 'NA'.", notes);
+        Assert.Equal("1.0", keys[0].Key);
+        Assert.StartsWith("Names keep their case, as in 'Paid'", notes[1], StringComparison.Ordinal);
+        Assert.Contains("'NA' means a missing value in: 'Paid'.", notes);
     }
 
     [Fact]

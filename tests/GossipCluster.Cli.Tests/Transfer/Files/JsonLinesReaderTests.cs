@@ -41,6 +41,8 @@ public sealed class JsonLinesReaderTests : IDisposable
     [InlineData("counters", "null", "whole number")]
     [InlineData("counters", """1,"initial":1""", "Only a limit")]
     [InlineData("counters", "1,\"atomic\":\"yes\"", "atomic must be true or false")]
+    [InlineData("counters", """1,"props":{"ttl":1.5}""", "ttl in props cannot be")]
+    [InlineData("counters", """1,"bucket_props":{"colour":1}""", "unknown property")]
     [InlineData("limits", "-1", "from 0")]
     [InlineData("flags", "\"true\"", "true or false")]
     [InlineData("registers", """{"name":"Ann"}""", "a string or")]
