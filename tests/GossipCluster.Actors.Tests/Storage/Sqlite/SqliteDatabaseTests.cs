@@ -25,7 +25,15 @@ public sealed class SqliteDatabaseTests
     public void A_test_closes_its_files_before_it_deletes_them()
     {
         using var database = TestDatabase.Create(StorageProvider.Sqlite);
-        using (var files = new SqliteDatabase(database.Options)) files.Connect().Dispose();
+        using (var files = new SqliteDatabase(database.Options))
+        {
+            files.Connect().Dispose();
+            using var pooled = new SqliteConnection(files.LogConnectionString);
+            pooled.Open();
+            using var create = new SqliteCommand("CREATE TABLE other (id INTEGER)", pooled);
+            create.ExecuteNonQuery();
+        }
+
         Assert.NotEmpty(Directory.GetFiles(database.Options.DataDirectory, "*-wal"));
 
         database.ClosePools();
