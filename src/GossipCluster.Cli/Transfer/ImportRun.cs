@@ -39,10 +39,13 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
         var expired = 0L;
         var indexes = new FileIndexes();
         var properties = new FileProperties(node, progress);
+        var queries = new IndexWait(node, Times, progress);
         await file.CheckAsync(key =>
         {
             checkedKeys.Add(1);
             indexes.Add(key);
+            var mayHaveIndexes = key.Type.Datatype == "document" || key.Type.Indexes is [_, ..] || key.Key.Indexes is not null;
+            if (mayHaveIndexes && !HasExpired(key)) queries.Note(key.Key.Type, key.Key.Bucket);
             properties.Add(key.Key);
             if (HasExpired(key)) expired++;
         }, cancel);
@@ -63,6 +66,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
             if (keys[0].Redis is null) await replacer.ReplaceAsync(keys[0].Type, [.. keys.Select(key => key.Key)], stop);
             else await Task.WhenAll(keys.Select(key => WriteAsync(redis!, key, stop)));
         });
+        await queries.RunAsync(cancel);
         return (_written.Count, _expired);
     }
 
