@@ -37,14 +37,13 @@ internal sealed class StorePurges(RunningShards shards) : IPurges
         return PurgeWait.Nothing;
     }
 
-    /// <summary>Null while too many others are running.</summary>
-    private Task? RewriteOf(Guid purge)
+    private Task RewriteOf(Guid purge)
     {
         lock (_gate)
         {
             if (_rewrites.TryGetValue(purge, out var rewrite)) return rewrite;
             if (_rewrites.Count == RewritesMax && _rewrites.GetAt(0).Value.IsCompleted) _rewrites.RemoveAt(0);
-            if (_rewrites.Count == RewritesMax) return null;
+            if (_rewrites.Count == RewritesMax) throw new IOException($"{RewritesMax} other purges are running.");
 
             rewrite = RewriteAsync(_storage);
             _rewrites.Add(purge, rewrite);

@@ -23,7 +23,8 @@ internal static class ExpiryRecord
     public static ExpiryMarks MarksOf(in ItemView record) => record.Payload is [var marks] ? (ExpiryMarks)marks : ExpiryMarks.None;
 
     /// <summary>True if the record has ended its key earlier than another node may expect.</summary>
-    public static bool EndsEarly(in ItemView record) => (MarksOf(record) & (ExpiryMarks.WasLonger | ExpiryMarks.Deleted)) != 0;
+    public static bool EndsEarly(in ItemView record) =>
+        (MarksOf(record) & (ExpiryMarks.WasLonger | ExpiryMarks.Deleted)) != ExpiryMarks.None;
 
     /// <summary>Also true for a lock that has expired here, because its renewal may be on its way.</summary>
     public static bool IsLock(ItemTree tree)
