@@ -96,13 +96,13 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
     {
         if (type.Atomic && !type.IsRedis) yield return SchemaMembers.Atomic;
         if (type.Indexes is not null) yield return SchemaMembers.Indexes;
-        if (!type.ChosenProperties.IsEmpty) yield return SchemaMembers.Props;
+        if (!type.ExportedProperties.IsEmpty) yield return SchemaMembers.Props;
         if (_bucketProps.Count > 0) yield return SchemaMembers.BucketProps;
     }
 
     private FileKey WithSchema(FileKey key)
     {
-        if (_exported.Count == 0) key = key with { Indexes = type.Indexes, Props = type.ChosenProperties };
+        if (_exported.Count == 0) key = key with { Indexes = type.Indexes, Props = type.ExportedProperties };
         return _bucketProps.Remove(key.Bucket, out var own) ? key with { BucketProps = own } : key;
     }
 

@@ -41,6 +41,9 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
 
     public CsvOptions Csv { get; init; } = new();
 
+    /// <summary>The time of the cluster, from which the <c>ttl</c> of a bucket type counts.</summary>
+    public TimeProvider Clock { get; set; } = TimeProvider.System;
+
     /// <summary>True if a missing bucket type is no error.</summary>
     public bool MayCreateTypes { get; init; }
 
@@ -186,10 +189,10 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         return new ImportKey(key, type, Redis: null, line);
     }
 
-    private static DateTimeOffset? ExpiryOf(FileKey key, StoredType type) => type.Ttl switch
+    private DateTimeOffset? ExpiryOf(FileKey key, StoredType type) => type.Ttl switch
     {
         null => key.Expires == FileKey.Never ? null : key.Expires,
         0 => key.Expires ?? FileKey.Never,
-        { } seconds => key.Expires ?? DateTimeOffset.UtcNow.AddSeconds(seconds),
+        { } seconds => key.Expires ?? Clock.GetUtcNow().AddSeconds(seconds),
     };
 }

@@ -15,6 +15,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
     private const int ParallelMax = 4;
 
     private readonly KeyProgress _written = new("imported", progress);
+    private ClusterTime _time = new(DateTimeOffset.UtcNow);
     private KeyWriter? _writer;
     private long _expired;
 
@@ -35,6 +36,8 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
     /// <exception cref="CommandException">The file has problems, or the cluster does not take it.</exception>
     public async Task<(long Keys, long Expired)> RunAsync(CancellationToken cancel)
     {
+        _time = await ClusterTime.ReadAsync(node, progress, cancel);
+        file.Clock = _time;
         var checkedKeys = new KeyProgress("checked", progress);
         var expired = 0L;
         var indexes = new FileIndexes();
@@ -50,7 +53,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
             if (HasExpired(key)) expired++;
         }, cancel);
         foreach (var note in file.MayCreateTypes ? file.Notes : file.Notes.Concat(indexes.Notes)) progress(note);
-        using var writer = new KeyWriter(node, Times, progress);
+        using var writer = new KeyWriter(node, Times, progress) { Clock = _time };
         _writer = writer;
         await using var redis = file.HasRedisKeys ? await RedisTarget.ConnectAsync(node, writer, RedisAddress, Times, cancel) : null;
         if (!IsDryRun) await PrepareClusterAsync(indexes, properties, cancel);
@@ -84,7 +87,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
     /// <summary>Only administrators may create a type. Anybody's first write creates an offered one, for Redis through its port.</summary>
     private bool NeedsCreation(StoredType type) => type != StoredType.Offered(type.Name) || (type.IsRedis && file.HasRedisMaps);
 
-    private static bool HasExpired(ImportKey key) => key.Key.Expires <= DateTimeOffset.UtcNow;
+    private bool HasExpired(ImportKey key) => key.Key.Expires <= _time.Earliest;
 
     private async Task WriteAsync(RedisTarget redis, ImportKey key, CancellationToken cancel)
     {

@@ -38,13 +38,19 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
     {
         get
         {
-            var chosen = Properties.Except(PropertySet.Defaults);
+            var chosen = Properties.Except(IsCaches ? PropertySet.DefaultsOfCaches : PropertySet.Defaults);
             if (Atomic) chosen = chosen.Without("decide");
             return Ttl == 0 && (IsRedis || Datatype == "limit") ? chosen.Without("ttl") : chosen;
         }
     }
 
+    /// <summary>An export of <c>caches</c> always names <c>ttl</c> and <c>evict</c>, because other types have other defaults.</summary>
+    [JsonIgnore]
+    public PropertySet ExportedProperties => IsCaches ? Properties.Except(PropertySet.Defaults.Without("ttl", "evict")) : ChosenProperties;
+
     public bool IsRedis => (Name, Datatype) == ((Atomic ? RedisAtomic : Redis).Name, Redis.Datatype) && Ttl is not null;
+
+    private bool IsCaches => this is { Name: "caches", Datatype: "register", Ttl: not null };
 
     /// <summary>The type that its first write creates; null for other names.</summary>
     public static StoredType? Offered(string name) => name switch

@@ -16,7 +16,8 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
     private long _booleans;
     private long _texts;
     private string? _firstText;
-    private bool _hasBareText;
+    private bool _hasBareValue;
+    private bool _hasOptionalQuotes;
     private bool _hasSqlNull;
 
     public string Name { get; } = header.Text.Trim();
@@ -36,6 +37,9 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
 
     public bool IsBoolean { get; private set; }
 
+    /// <summary>True if it has a number without quotes.</summary>
+    public bool HasBareNumbers { get; private set; }
+
     public bool HasObjectIds { get; private set; }
 
     /// <summary>Why a column of mostly numbers or booleans is text; null for other columns.</summary>
@@ -50,10 +54,10 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
     private bool IsText => !IsNumber && !IsBoolean;
 
     /// <summary>R puts every text in quotes, so a word without them is none.</summary>
-    private bool QuotesAllTexts => header.IsQuoted && !_hasBareText && Numbers.Count + _booleans == 0;
+    private bool QuotesAllTexts => header.IsQuoted && !_hasBareValue;
 
     /// <summary>Call it for every cell of the column, and then <see cref="ChooseKind"/>.</summary>
-    public void Observe(CsvCell cell, long line)
+    public void Observe(CsvCell cell, long line, char separator)
     {
         if (IsNull(cell))
         {
@@ -61,11 +65,19 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
             return;
         }
 
-        if (IsVerbatim || string.IsNullOrWhiteSpace(cell.Text) || Numbers.TryObserve(cell.Text)) return;
+        if (IsVerbatim || string.IsNullOrWhiteSpace(cell.Text)) return;
 
         if (IsNullWord(cell))
         {
             _nullWords.Add(cell.Text);
+            return;
+        }
+
+        _hasBareValue |= !cell.IsQuoted;
+        _hasOptionalQuotes |= cell.IsQuoted && !cell.Text.Contains(separator);
+        if (Numbers.TryObserve(cell.Text))
+        {
+            HasBareNumbers |= !cell.IsQuoted;
         }
         else if (bool.TryParse(cell.Text, out _))
         {
@@ -75,14 +87,14 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
         {
             _texts++;
             _firstText ??= $"line {line} has {FileKey.Quote(cell.Text)}";
-            _hasBareText |= !cell.IsQuoted;
             HasObjectIds |= !layout.KeepsWrappers && ExtendedJson.IdInCell(cell.Text) is not null;
         }
     }
 
-    public void ChooseKind()
+    /// <param name="quotesMarkTexts">True if the file seems to have quotes around its texts, and none around its numbers.</param>
+    public void ChooseKind(bool quotesMarkTexts)
     {
-        var cause = _firstText ?? WhyValuesAreText();
+        var cause = _firstText ?? WhyValuesAreText(quotesMarkTexts);
         IsNumber = cause is null && Numbers.Count > 0;
         IsBoolean = cause is null && _booleans > 0;
         if (cause is not null && Numbers.Count + _booleans >= _texts)
@@ -128,8 +140,9 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
     private bool IsNullWord(CsvCell cell) =>
         layout.NullText is null && !IsVerbatim && !IsKey && !cell.IsQuoted && NullWords.AsSpan().Contains(cell.Text);
 
-    private string? WhyValuesAreText()
+    private string? WhyValuesAreText(bool quotesMarkTexts)
     {
+        if (quotesMarkTexts && _hasOptionalQuotes && !_hasBareValue) return "its cells are in quotes, unlike the numbers of the file";
         if (Numbers.Count == 0) return null;
         if (_booleans > 0 || !Numbers.HaveOneForm) return "its values have different forms";
         if (IsKey && !Numbers.ArePlain) return "it has the keys";

@@ -15,9 +15,10 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
     private string[] _header = [];
     private CsvColumn[] _columns = [];
     private int[] _keyPlaces = [];
+    private bool _isHeaderQuoted;
     private bool _hasRowNumbers;
     private char? _markOfFile;
-    private long _lastLine;
+    private long? _lineOfTotal;
     private long _count;
 
     public override FileKey Parse()
@@ -34,6 +35,7 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
         Start(keyNames);
         NoteForm();
         _header = Array.ConvertAll(Row, cell => cell.Text.Trim());
+        _isHeaderQuoted = Array.TrueForAll(Row, cell => cell.IsQuoted || cell.Text.Length == 0);
         _keyPlaces = keyNames?.RequireIn(_header) ?? [];
         if (keyNames is null) CheckGuessedHeader();
 
@@ -59,11 +61,10 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
     private IEnumerable<CsvColumn> ColumnsOfHeader()
     {
         var textPlaces = new NameList(layout.TextColumns).RequireIn(_header);
-        var isQuoted = Array.TrueForAll(Row, cell => cell.IsQuoted || cell.Text.Length == 0);
         foreach (var (place, name) in _header.Index())
         {
             var isUnnamed = place == 0 && name.Length == 0 && !_header.Contains(NameList.UnnamedColumn, StringComparer.OrdinalIgnoreCase);
-            yield return new CsvColumn(new CsvCell(isUnnamed ? NameList.UnnamedColumn : name, isQuoted), layout)
+            yield return new CsvColumn(new CsvCell(isUnnamed ? NameList.UnnamedColumn : name, _isHeaderQuoted), layout)
             {
                 IsVerbatim = textPlaces.Contains(place),
                 IsKey = _keyPlaces is [var only] && only == place,
@@ -82,16 +83,20 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
 
     private void ObserveRows()
     {
+        var totals = new TotalRows(_keyPlaces);
         while (MoveNext())
         {
-            _lastLine = Line;
-            foreach (var (column, cell) in _columns.Zip(Row)) column.Observe(cell, Line);
+            _lineOfTotal = totals.Observe(Row) ? Line : null;
+            foreach (var (column, cell) in _columns.Zip(Row)) column.Observe(cell, Line, Separator);
         }
     }
 
     private void ChooseKinds()
     {
-        foreach (var column in _columns) column.ChooseKind();
+        var quotesMarkTexts = (_isHeaderQuoted || !HasHeader) && Array.Exists(_columns, column => column.HasBareNumbers);
+
+        // R also quotes the numbers of its rows, whose column has no name.
+        foreach (var (column, name) in _columns.Zip(_header)) column.ChooseKind(quotesMarkTexts && name.Length > 0);
 
         var usesNull = _columns.SelectMany(column => column.DroppedWords).Contains(CsvColumn.NullKeyword, StringComparer.Ordinal);
         foreach (var column in _columns) column.FileUsesNullKeyword = usesNull;
@@ -126,7 +131,7 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
             throw new InvalidDataException($"The row ends before the column {FileKey.Quote(missing)}.");
         if (_header.Zip(Row).All(pair => CsvHeader.ColumnOf(pair.First) == CsvHeader.ColumnOf(pair.Second.Text)))
             throw new InvalidDataException("The row repeats the header. Delete it.");
-        if (Line == _lastLine && CsvHeader.ColumnOf(Row[_keyPlaces.FirstOrDefault()].Text) is "total" or "grand total" or "sum")
+        if (Line == _lineOfTotal)
             throw new InvalidDataException("The last row looks like a total. Delete it. If it is a document, move it to the top.");
     }
 

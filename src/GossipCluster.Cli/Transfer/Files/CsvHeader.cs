@@ -24,10 +24,7 @@ internal sealed record CsvHeader(int Line, char Separator, bool IsPadded = false
             if (string.IsNullOrWhiteSpace(line) || SeparatorOf(line) is not null) continue;
             foreach (var separator in SeparatorsAt(lines, index))
             {
-                if (!fits(CellsOf(line, separator))) continue;
-
-                var later = line.Split(separator).Skip(1).Where(cell => cell.Length > 0).ToList();
-                return new CsvHeader(index + 1, separator, IsPadded: later.Count > 0 && later.TrueForAll(cell => cell[0] == ' '));
+                if (fits(CellsOf(line, separator))) return new CsvHeader(index + 1, separator, ArePadded([line], separator));
             }
         }
 
@@ -51,7 +48,10 @@ internal sealed record CsvHeader(int Line, char Separator, bool IsPadded = false
     {
         var first = Find(lines, _ => true)!;
         var fitting = Find(lines, cells => cells.Length == width) ?? first;
-        return new CsvHeader(first.Line, fitting.Separator);
+
+        // Unlike a name, a text can begin with a space, so the rows must agree.
+        var rows = lines.Skip(first.Line - 1).Where(line => CellsOf(line, fitting.Separator).Length == width);
+        return new CsvHeader(first.Line, fitting.Separator, ArePadded(rows, fitting.Separator));
     }
 
     /// <summary>The separator that a line such as <c>sep=;</c> names; null for other lines.</summary>
@@ -72,6 +72,14 @@ internal sealed record CsvHeader(int Line, char Separator, bool IsPadded = false
             BadDataFound = null,
         });
         return parser.Read() ? Array.ConvertAll(parser.Record!, ColumnOf) : [];
+    }
+
+    private static bool ArePadded(IEnumerable<string> lines, char separator)
+    {
+        var later = lines.SelectMany(line => WithoutQuotedText(line).Split(separator).Skip(1)).Where(cell => cell.Length > 0).ToList();
+        return later.Count > 0 && later.TrueForAll(cell => cell[0] == ' ');
+
+        static string WithoutQuotedText(string line) => string.Join('"', line.Split('"').Where((_, index) => index % 2 == 0));
     }
 
     /// <summary>The separators that a line can have. First comes the one that gives most lines below it as many cells.</summary>

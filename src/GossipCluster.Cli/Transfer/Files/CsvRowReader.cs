@@ -7,13 +7,13 @@ namespace GossipCluster.Cli.Transfer.Files;
 /// <summary>Finds the header of a CSV file, and reads the rows below it. A subclass says what their cells mean.</summary>
 internal abstract class CsvRowReader(TextSource source, string? type, string? bucket, CsvOptions options) : KeyFileReader(type, bucket)
 {
+    /// <summary>As many as a spreadsheet has.</summary>
+    public const int ColumnsMax = 16_384;
+
     protected const string NoHeaderAdvice = "If the file has no header, name its columns: --columns id,name";
 
     // The largest value in UTF-16 with every character quoted, and what the parser reads ahead.
     private const int RowBytesMax = 48 << 20;
-
-    // As many as a spreadsheet has.
-    private const int ColumnsMax = 16_384;
 
     private CsvHeader _header = new(Line: 1, Separator: ',');
     private CsvQuoting _quoting;
@@ -23,6 +23,8 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
     protected CsvCell[] Row { get; private set; } = [];
 
     protected char Separator => _header.Separator;
+
+    protected bool HasHeader => options.Columns is null;
 
     public override bool MoveNext()
     {
@@ -128,7 +130,7 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
     {
         if (Separator is not ('\t' or '|')) return CsvQuoting.Quotes;
 
-        var survey = new QuotingSurvey(Separator);
+        var survey = new QuotingSurvey(Separator, HasHeader);
         foreach (var line in Lines().Skip(_header.Line - 1)) survey.Observe(line);
         if (survey is { MayHaveEscapes: true, Quoting: not CsvQuoting.Backslash })
             Note(@"Backslashes are text. If \n means a line break, as in files of PostgreSQL and MySQL, add --quoting backslash.");

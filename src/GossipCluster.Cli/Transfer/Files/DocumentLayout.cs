@@ -23,6 +23,9 @@ internal sealed record DocumentLayout(string? Key)
     /// <summary>True if the wrappers of <see cref="ExtendedJson"/> stay in the documents.</summary>
     public bool KeepsWrappers { get; init; }
 
+    /// <summary>True for a key such as <c>/_id/$oid</c>. It shows that the application expects the wrappers.</summary>
+    public bool KeyLeadsIntoWrapper => Key is not null && Key.Split(',', StringSplitOptions.TrimEntries).Any(ExtendedJson.LeadsIntoWrapper);
+
     /// <summary>A point or a comma; null to accept only numbers that have one meaning.</summary>
     public char? DecimalMark { get; init; }
 

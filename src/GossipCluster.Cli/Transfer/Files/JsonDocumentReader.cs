@@ -25,12 +25,14 @@ internal sealed class JsonDocumentReader : KeyFileReader
     {
         _source = source;
         _key = layout.Key is null ? null : new JsonKey(new NameList(layout.Key));
-        _keepsWrappers = layout.KeepsWrappers;
+        _keepsWrappers = layout.KeepsWrappers || layout.KeyLeadsIntoWrapper;
         _isOneLine = IsArrayOnOneLine(source);
         _text = source.Open(CheckSize);
         _objects = new JsonObjects(_text);
         if (_isOneLine) Unit = "object";
         if (_key is null) Note(DocumentKeys.NoteOnGenerated(source));
+        if (layout is { KeyLeadsIntoWrapper: true, KeepsWrappers: false })
+            Note("MongoDB's wrappers stay in the documents, because --key leads into one. For plain values, use a key such as _id.");
         if (layout is not { TextColumns: "", DecimalMark: null, NullText: null })
             Note("--text, --decimal and --null are ignored for JSON.");
     }

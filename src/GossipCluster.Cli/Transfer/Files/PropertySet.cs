@@ -25,6 +25,9 @@ internal sealed class PropertySet
         }
         """)));
 
+    /// <summary>The same, with the values that the built-in type <c>caches</c> has in a new cluster.</summary>
+    public static PropertySet DefaultsOfCaches { get; } = OfAnswer(JsonElement.Parse("""{"ttl":0, "evict":true}"""));
+
     public IReadOnlyDictionary<string, JsonElement> Values => _values;
 
     public bool IsEmpty => _values.Count == 0;

@@ -2,8 +2,11 @@ namespace GossipCluster.Cli.Transfer.Files;
 
 /// <summary>Finds the quoting of a table with tabs or bars. Spreadsheets quote its cells, but most other programs do not.</summary>
 /// <param name="separator">What stands between cells.</param>
-internal sealed class QuotingSurvey(char separator)
+/// <param name="hasHeader">False if the first line is a row.</param>
+internal sealed class QuotingSurvey(char separator, bool hasHeader)
 {
+    private readonly HashSet<int> _columnsWithQuotedCells = [];
+    private readonly HashSet<int> _columnsWithBareCells = [];
     private int? _width;
     private bool _beginsQuoted;
     private bool _hasOtherWidth;
@@ -23,6 +26,10 @@ internal sealed class QuotingSurvey(char separator)
             // Without quotes, a cell cannot hide a separator or a line break, so all lines have the same number of cells.
             if (_hasOtherWidth || _beginsQuoted) return CsvQuoting.Quotes;
 
+            // With OPTIONALLY ENCLOSED BY, MySQL quotes all cells of a text column, and still writes \N.
+            var hasQuotedColumn = !_columnsWithQuotedCells.IsSubsetOf(_columnsWithBareCells);
+            if (hasQuotedColumn && _cellsWithPlainQuotes == 0) return CsvQuoting.Quotes;
+
             var isFromDatabase = _hasSqlNull && _cellsWithDoubledQuotes == 0;
             if (!isFromDatabase && _cellsWithPlainQuotes <= _cellsWithDoubledQuotes) return CsvQuoting.Quotes;
             return _hasSqlNull && MayHaveEscapes ? CsvQuoting.Backslash : CsvQuoting.None;
@@ -34,6 +41,9 @@ internal sealed class QuotingSurvey(char separator)
     {
         if (line.IsWhiteSpace()) return;
 
+        var isHeader = hasHeader && _width is null;
+        if (!isHeader) ObserveColumns(line);
+
         var width = line.Count(separator) + 1;
         if (_width is null) _beginsQuoted = line is ['"', .., '"'];
         _width ??= width;
@@ -44,6 +54,20 @@ internal sealed class QuotingSurvey(char separator)
         {
             ObserveQuotes(line[cell].Trim(' '));
             ObserveBackslashes(line[cell]);
+        }
+    }
+
+    private void ObserveColumns(ReadOnlySpan<char> row)
+    {
+        var place = 0;
+        foreach (var range in row.Split(separator))
+        {
+            var cell = row[range].Trim(' ');
+            if (cell.StartsWith('"')) _columnsWithQuotedCells.Add(place);
+            else if (cell is not ("" or CsvCell.SqlNull)) _columnsWithBareCells.Add(place);
+
+            place++;
+            if (place == CsvRowReader.ColumnsMax) return;
         }
     }
 

@@ -27,6 +27,9 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData("id,x,n\n1,NULL,1\n2,`NULL`,NULL", "-|NULL", "'NULL' means a missing value in: 'x', 'n'")]
     [InlineData("id,x\n1,3.0\n2,3.9\n3,3.10", "3.0|3.9|3.10", "look like versions")]
     [InlineData($"id,x\n1,ObjectId({Oid})", Oid, "--keep-wrappers")]
+    [InlineData("id\tx\n1\t`Ann`\n2\t\\N\n3\t`Bo`", "Ann|-|Bo", "--quoting quotes")]
+    [InlineData("id\tx\ty\n1\t`Ann`\t12`\n2\t\\N\ta", "`Ann`|-", "--quoting none")]
+    [InlineData("`id`,`x`,`n`\n1,`10115`,5\n2,NA,6", "10115|-", "its cells are in quotes")]
     public async Task Texts_arrive_and_the_guess_is_named(string file, string texts, string note)
     {
         var (keys, notes) = await ReadAsync(file, ById);
@@ -43,8 +46,37 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData("id\tx\ty\na\t1.250\t0.5", "{`id`:`a`,`x`:1.250,`y`:0.5}")]
     [InlineData("id;x;y\na;1,250;0,5", "{`id`:`a`,`x`:1.250,`y`:0.5}")]
     [InlineData(",id\nMazda,a", "{`column1`:`Mazda`,`id`:`a`}")]
+    [InlineData("``,`id`,`x`,`y`\n`1`,7,`TRUE`,TRUE", "{`id`:7,`x`:`TRUE`,`y`:true}")]
+    [InlineData("`id`,`x`\n1,`1,234.50`", "{`id`:1,`x`:1234.50}")]
+    [InlineData("`id`,`x`\n`1`,`5`", "{`id`:1,`x`:5}")]
     public async Task Columns_get_the_kind_that_was_meant(string file, string documents) =>
         Assert.Equal(documents, await DocumentsAsync(file, ById));
+
+    [Theory]
+    [InlineData("39, State-gov\n40, `a,b`", "{`id`:39,`x`:`State-gov`} {`id`:40,`x`:`a,b`}")]
+    [InlineData("1, a\n2,b", "{`id`:1,`x`:` a`} {`id`:2,`x`:`b`}")]
+    [InlineData("1\t`10115`\n2\t\\N", "{`id`:1,`x`:`10115`} {`id`:2}")]
+    public async Task Without_a_header_the_rows_show_the_padding_and_the_quoting(string file, string documents) =>
+        Assert.Equal(documents, await DocumentsAsync(file, ById, new CsvOptions { Columns = ["id", "x"] }));
+
+    [Theory]
+    [InlineData("sex,year,n\nTotal,2023,1\nTotal,2024,2", "sex,year")]
+    [InlineData("sex,year,n\nMale,2024,1\nTotal,2024,2", "sex,year")]
+    [InlineData("sex,year,n\nTotal,2023,1\nTotal,2024,2", null)]
+    public async Task Total_can_be_a_category(string file, string? names) => Assert.Equal(2, (await KeysAsync(file, names)).Length);
+
+    [Theory]
+    [InlineData("/_id/$oid")]
+    [InlineData("/_id/$oid,n")]
+    public async Task Wrappers_of_MongoDB_stay_if_the_key_leads_into_one(string names)
+    {
+        const string Document = "{`_id`:{`$oid`:`" + Oid + "`},`n`:{`$numberInt`:`1`}}";
+
+        var (keys, notes) = await ReadAsync(Document, new DocumentLayout(names));
+
+        Assert.Equal(Document.Replace('`', '"'), Assert.Single(keys).Value.GetRawText());
+        Assert.StartsWith("MongoDB's wrappers stay", Assert.Single(notes), StringComparison.Ordinal);
+    }
 
     [Fact]
     public async Task Options_replace_the_guesses()
@@ -93,6 +125,7 @@ public sealed class ForeignFileTests : IDisposable
     [InlineData("{`_id`:ObjectId(`1`)}", "_id", "Use mongoexport")]
     [InlineData("1,tea\n2,rye", null, "--columns")]
     [InlineData("id,x\n1,`Al` Y", "id", "--quoting none")]
+    [InlineData("sex,year,n\nMale,2024,1\nTotal,,1", "sex,year", "looks like a total")]
     public async Task A_refusal_says_what_to_do(string file, string? names, string advice)
     {
         var refused = await Assert.ThrowsAsync<CommandException>(() => KeysAsync(file, names));
