@@ -71,7 +71,14 @@ internal static partial class TimeSpellings
         if (time.TotalHours > 24 || !DateTime.TryParseExact(date, format, CultureInfo.InvariantCulture, default, out var day)) return null;
 
         var offset = DurationOf(parts["offset"]);
-        var ticks = day.Ticks + time.Ticks - (parts["sign"].ValueSpan is "-" ? -offset.Ticks : offset.Ticks);
+        var isWest = parts["sign"].ValueSpan is "-";
+
+        // Programs that put a space before the time also write its seconds. So "2027-03-01 09:00-10:00" is an appointment.
+        var isPeriod = isWest && offset > time && text[DateBytes] == ' ' && text.Length == "0000-00-00 00:00-00:00".Length
+            && parts["time"].Captures.Count == 2;
+        if (isPeriod || offset.TotalHours > (isWest ? 12 : 14)) return null;
+
+        var ticks = day.Ticks + time.Ticks - (isWest ? -offset.Ticks : offset.Ticks);
         if (ticks < 0 || ticks > DateTime.MaxValue.Ticks) return null;
 
         var seconds = new DateTime(ticks, DateTimeKind.Utc).ToString("s", CultureInfo.InvariantCulture);

@@ -28,6 +28,11 @@ public sealed class TimeSpellingsTests
     [InlineData("Mon Mar  1 10:30:00 2027")]
     public void A_spelling_gives_its_moment(string text) => Assert.Equal("2027-03-01T10:30:00", MomentOf(text));
 
+    [Theory]
+    [InlineData("2027-03-01 09:00-10:00")]
+    [InlineData("2027-03-01 14:00:00-15:00:00")]
+    public void The_end_of_a_period_is_no_offset(string text) => Assert.Equal(text.Replace(' ', 'T'), MomentOf(text));
+
     [Fact]
     public void A_fraction_keeps_all_its_digits() =>
         Assert.Equal("2027-03-01T10:30:00.123456789", MomentOf("2027-03-01 12:30:00.1234567890+02"));
