@@ -15,7 +15,7 @@ internal static class PurgeCommand
 
     public static CommandDefinition Definition { get; } = new(
         "purge",
-        "Removes all deleted, overwritten and expired data from the files of all nodes. Exit code 3: a node could not be reached or has "
+        "Removes all deleted and expired data from the files of all nodes. Exit code 3: a node could not be reached or has "
             + "failed. Exit code 4: a node still needed some of that data at the end of the wait.",
         RunAsync, Timeout);
 

@@ -20,6 +20,9 @@ internal enum ExpiryMarks : byte
 /// <summary>Reads the <see cref="ExpiryMarks"/> of a key.</summary>
 internal static class ExpiryRecord
 {
+    // Enough for a lock that hundreds of readers share. A key that has grown beyond it holds data.
+    private const int LockValueBytesMax = 32 << 10;
+
     public static ExpiryMarks MarksOf(in ItemView record) => record.Payload is [var marks] ? (ExpiryMarks)marks : ExpiryMarks.None;
 
     /// <summary>True if the record has ended its key earlier than another node may expect.</summary>
@@ -27,7 +30,9 @@ internal static class ExpiryRecord
         (MarksOf(record) & (ExpiryMarks.WasLonger | ExpiryMarks.Deleted)) != ExpiryMarks.None;
 
     /// <summary>Also true for a lock that has expired here, because its renewal may be on its way.</summary>
-    public static bool IsLock(ItemTree tree)
+    public static bool IsLock(ItemTree tree) => HasLockMark(tree) && HasSmallValue(tree);
+
+    public static bool HasLockMark(ItemTree tree)
     {
         if (tree.IsEmpty) return false;
         foreach (ref readonly var record in tree.At([tree.RootByte, ItemPath.Life]))
@@ -36,5 +41,18 @@ internal static class ExpiryRecord
         }
 
         return false;
+    }
+
+    /// <summary>Notes do not count, because each renewal can leave one.</summary>
+    private static bool HasSmallValue(ItemTree tree)
+    {
+        var bytes = 0;
+        foreach (ref readonly var item in tree)
+        {
+            if (ItemPath.IsOfValue(item.Path) && !ItemPath.IsNote(item.Path, item.Payload)) bytes += item.ByteCount;
+            if (bytes > LockValueBytesMax) return false;
+        }
+
+        return true;
     }
 }

@@ -68,7 +68,9 @@ public abstract partial record Operation
             if ((Inner ?? ReceiptFor) is null) return await Refuse(stager);
             var receipt = stager.Context.Id is { } id ? new WriteReceipt(id, ReceiptFor ?? Inner!.After(seen: null)) : null;
             if (receipt?.IsIdIn(stager.Cursor) == true) return receipt.RefuseOther(stager);
-            if ((IfMatch ?? IfNoneMatch) is not null) stager.NoteCondition();
+
+            // A restore of missing keys has a condition too, but takes no locks.
+            if ((IfMatch ?? IfNoneMatch) is not null && Inner is not Replace) stager.NoteCondition();
             if (Inner is not null && (await Refuse(stager) ?? await stager.Stage(Inner)) is { } refused) return refused;
             receipt?.Add(stager);
             return null;

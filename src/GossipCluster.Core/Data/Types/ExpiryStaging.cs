@@ -20,8 +20,11 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     private bool _renews;
     private bool _deletesLimit;
 
-    // When the key exists; null if the key has a record of that already.
-    private Lifespan? _record;
+    // When the key exists, and whether it lacks a record of that.
+    private Lifespan _life;
+    private bool _needsRecord;
+
+    private bool MayBeLock => ItemPath.IsTimed(cursor.Root) && delta.ItemByteCount <= LockBytesMax;
 
     /// <summary>Begins a write, and returns when its items exist.</summary>
     /// <param name="type">The data type of the key.</param>
@@ -41,7 +44,8 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         if (type != DataType.Limit && life.From > now) life = Corrected(life, now);
         _shortens = type != DataType.Limit && life.Until < before?.Until;
         if (deletesLimit) life = life with { Until = Math.Max(now, LastWrittenAt() + 1) };
-        _record = before is null || _renews || !IsRecorded(life) ? life : null;
+        _life = life;
+        _needsRecord = before is null || _renews || !IsRecorded(life);
 
         // The items of a limit depend on each other. They end together, even those of a node that has not learned about the end yet.
         return type == DataType.Limit ? life : life with { From = Math.Max(now, life.From) };
@@ -51,7 +55,9 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
     public void End(in WriteContext context)
     {
         if (!_canExpire) return;
-        var isRecorded = _record is { } life && AddRecord(life, context.HasCondition);
+        var takesLock = context.HasCondition && delta.HasItems && MayBeLock;
+        _needsRecord |= takesLock && _life.Until != Lifespan.Never && !ExpiryRecord.HasLockMark(cursor.Tree);
+        var isRecorded = _needsRecord && AddRecord(_life, takesLock);
         if (ItemPath.IsTimed(cursor.Root))
         {
             if (isRecorded && _shortens) CoverLateItems();
@@ -76,7 +82,7 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
 
     /// <summary>A write that adds nothing does not create a key, and one that was done before does not renew it.</summary>
     /// <returns>False if nothing is recorded.</returns>
-    private bool AddRecord(Lifespan life, bool hasCondition)
+    private bool AddRecord(Lifespan life, bool takesLock)
     {
         using var place = cursor.Enter(ItemPath.Life);
 
@@ -84,10 +90,9 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         var isNewRenewal = _renews && !ids.IsShown && !ids.IsDone();
         if ((delta.IsEmpty && !isNewRenewal) || (!delta.HasItems && !cursor.HasValue)) return false;
 
-        var mayBeLock = ItemPath.IsTimed(cursor.Root) && delta.ItemByteCount <= LockBytesMax;
         var marks = SupersedeRecords(observed: null, life.Until);
-        if (!mayBeLock) marks &= ~ExpiryMarks.IsLock;
-        else if (hasCondition && delta.HasItems) marks |= ExpiryMarks.IsLock;
+        if (takesLock) marks |= ExpiryMarks.IsLock;
+        else if (!MayBeLock) marks &= ~ExpiryMarks.IsLock;
 
         writer.Payload.Clear();
         life.Write(writer.Payload);

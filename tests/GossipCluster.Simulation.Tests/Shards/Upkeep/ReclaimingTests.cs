@@ -84,6 +84,8 @@ public sealed class ReclaimingTests
     [InlineData("SET token NX EX 10; SET token IFEQ token EX 30", true)]
     [InlineData("SETNX token; EXPIRE 30", true)]
     [InlineData("HSETNX owner 1; EXPIRE 30", true)]
+    [InlineData("SET free EX 30; SET token IFEQ free KEEPTTL", true)]
+    [InlineData("HSETNX created 1; HSET body HUGE; EXPIRE 30", false)]
     [InlineData("SET token EX 30", false)]
     [InlineData("SET token EX 30; SET other NX EX 30", false)]
     [InlineData("SET token NX EX 30; DEL; SET entry EX 30", false)]
@@ -92,6 +94,7 @@ public sealed class ReclaimingTests
     public void Eviction_passes_over_a_lock_also_after_a_restart_and_the_lock_still_expires(string commands, bool isLock)
     {
         var world = new Scenario(hasRealTimes: true);
+        commands = commands.Replace("HUGE", new string('x', 50_000), StringComparison.Ordinal);
         foreach (var command in commands.Replace("LARGE", new string('x', 2000), StringComparison.Ordinal).Split("; "))
         {
             var write = world.Command(world[0], Cached(0), command);
@@ -112,17 +115,19 @@ public sealed class ReclaimingTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Eviction_spares_a_register_only_if_its_write_had_a_condition(bool hasCondition)
+    [InlineData(true, false)]
+    [InlineData(false, false)]
+    [InlineData(true, true)]
+    public void Eviction_spares_a_register_only_if_a_client_wrote_it_with_a_condition(bool hasCondition, bool isRestored)
     {
         var world = new Scenario();
-        var write = new Operation.Conditional(Operation.AssignText("token")) { IfNoneMatch = hasCondition ? [ValueTag.Any] : null };
+        Operation change = isRestored ? new Operation.Replace(Operation.AssignText("entry")) : Operation.AssignText("token");
+        var write = new Operation.Conditional(change) { IfNoneMatch = hasCondition ? [ValueTag.Any] : null };
         Write(world, Cached(0), seconds: 1000, write);
 
         Evict(world, world[0], long.MaxValue);
 
-        Assert.Equal(hasCondition, world[0].ReplicaOf(0).Has(Cached(0)));
+        Assert.Equal(hasCondition && !isRestored, world[0].ReplicaOf(0).Has(Cached(0)));
     }
 
     [Fact]
