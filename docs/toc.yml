@@ -6,6 +6,7 @@
     - href: start/quick-start.md
     - href: start/concepts.md
     - href: start/guarantees.md
+    - href: start/limits.md
     - href: start/healing.md
     - href: ../CHANGELOG.md
 - name: Recipes
