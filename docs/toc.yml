@@ -69,6 +69,7 @@
     - href: reference/metrics.md
     - href: reference/redis-commands.md
     - href: reference/offline-protocol.md
+    - href: reference/older-upgrades.md
 - name: Contribute
   items:
     - href: architecture.md
