@@ -216,7 +216,7 @@ public sealed partial class VerbTests : ClusterTest
     {
         "entropy" or "top" or "cluster status" => answer.Code is ExitCode.Done or ExitCode.WithFailures,
         "doctor" when answer.Output.StartsWith('{') =>
-            answer.Output.Split("\"id\":\"").Skip(1).All(finding => finding.Split('"')[0] is "disk-full" or "node-slow"),
+            JsonNode.Parse(answer.Output)!["findings"]!.AsArray().All(finding => (string?)finding!["id"] is "disk-full" or "node-slow"),
         "doctor" => answer.Code is ExitCode.Done or ExitCode.WithFailures,
         _ => answer.Code == ExitCode.Done,
     };
