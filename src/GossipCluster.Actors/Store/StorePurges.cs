@@ -28,7 +28,7 @@ internal sealed class StorePurges(RunningShards shards) : IPurges
         if (shards.Current.Shards.IsEmpty) return null;
         if (purgeStep != PurgeStep.Files)
         {
-            var waits = shards.AskAllAsync<PurgeWait?>((parts, reply) => reply.Send(parts.Purges.Advance(purge, purgeStep)));
+            var waits = shards.AskAllAsync<PurgeWait?>((parts, reply) => reply.Send(parts.Purges.Advance(purge.ToString(), purgeStep)));
             return (await waits.WaitAsync(cancel))?.Max();
         }
 

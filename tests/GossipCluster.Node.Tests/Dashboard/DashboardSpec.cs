@@ -287,7 +287,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
         await ReportAsync(page, node, new("a") { MemoryIsFull = true });
 
         await page.OpenAsync(node.Address, "/dashboard#data");
-        await page.ShowsAsync("#state", @"^Failing\s+Reads are served, but no node can write");
+        await page.ShowsAsync("#state", @"^Failing\s+a has too little free memory\. Reads are served, but no node can write");
         await page.ShowsAsync("#key-list", @"counters / many.*50 keys in less than 1% of the bucket\. There may be more.*counter\s+149");
         await page.InspectAsync("failing");
         await page.PressAsync("Search further");

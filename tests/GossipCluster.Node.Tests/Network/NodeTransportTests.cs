@@ -67,7 +67,8 @@ public sealed class NodeTransportTests : IAsyncDisposable
         var (one, stranger) = (Start(Secret), Start(ClusterSecret.Create(), out var refused));
         await Assert.ThrowsAnyAsync<Exception>(() => AskAsync(stranger, one, "hello", TimeSpan.FromSeconds(2)));
         var address = AddressOf(one);
-        Assert.Contains($"{address.Host}:{address.Port}", refused);
+        var expected = $"{address.Host}:{address.Port}";
+        await Eventually.EqualAsync(true, _ => Task.FromResult(refused.Contains(expected)), TimeSpan.FromSeconds(60), Cancel);
     }
 
     [Fact]

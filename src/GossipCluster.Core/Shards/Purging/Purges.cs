@@ -9,10 +9,10 @@ internal sealed class Purges(ShardContext shard, HostedReplicas replicas, Sliced
     // A step that is forgotten begins again when it is asked for.
     private const int StepsMax = 16;
 
-    private readonly OrderedDictionary<(Guid Purge, PurgeStep Step), List<IEnumerator<PurgeWait>>> _steps = [];
+    private readonly OrderedDictionary<(string Purge, PurgeStep Step), List<IEnumerator<PurgeWait>>> _steps = [];
 
     /// <summary>Begins or continues the step <see cref="PurgeStep.Keys"/> or <see cref="PurgeStep.Copies"/>.</summary>
-    public PurgeWait Advance(Guid purge, PurgeStep step)
+    public PurgeWait Advance(string purge, PurgeStep step)
     {
         if (!_steps.TryGetValue((purge, step), out var open))
         {

@@ -118,7 +118,7 @@ public sealed class PurgeTests
 
             List<PurgeWait> waits = [];
             foreach (var node in _world.Nodes.Where(node => node.IsAlive))
-                node.Do(shard => waits.Add(shard.Parts.Purges.Advance(Guid.Empty, step)));
+                node.Do(shard => waits.Add(shard.Parts.Purges.Advance("purge", step)));
             if (waits.Max() == PurgeWait.Nothing) return true;
 
             _world.Pass(1);
