@@ -78,7 +78,9 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
         void Receive(Key key, ReadReply reply)
         {
             replies.Add(key, reply);
-            Read.Add(key, (reply as ReadReply.Found)?.Value);
+
+            // A query reads each candidate once, but the key of its bucket each time that it decides.
+            if (!key.IsHidden) Read.Add(key, (reply as ReadReply.Found)?.Value);
             ContinueIfComplete();
         }
 
