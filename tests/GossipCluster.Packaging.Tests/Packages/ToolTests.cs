@@ -15,7 +15,7 @@ public sealed class ToolTests : IDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private static string Unit => File.ReadAllText(Repository.PathOf("docs", "samples", "gossip-cluster.service"));
+    private static string Unit => File.ReadAllText(Repository.PathOf("docker", "systemd", "gossip-cluster.service"));
 
     private string Gossip => Path.Combine(_folder, "tool", "gossip");
 
@@ -53,7 +53,7 @@ public sealed class ToolTests : IDisposable
         string[] units = ["gossip-backup.service", "gossip-backup.timer"];
         foreach (var unit in units)
         {
-            var text = await File.ReadAllTextAsync(Repository.PathOf("docs", "samples", unit), Cancel);
+            var text = await File.ReadAllTextAsync(Repository.PathOf("docker", "systemd", unit), Cancel);
             var runnable = text.Replace(Installed, Platform.Require("true"), StringComparison.Ordinal);
             await File.WriteAllTextAsync(Path.Combine(_folder, unit), runnable, Cancel);
         }

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging;
 
-namespace GossipCluster.Node.Tests.Telemetry;
+namespace GossipCluster.Node.Tests.Extras;
 
 /// <summary>A node that gets the address of a collector from the standard OpenTelemetry variables.</summary>
 public sealed class ExportSpec

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace GossipCluster.Node.Tests.Logging;
 
-/// <summary>Writes one event in both formats. <see cref="NodeProcessSpec"/> tests the events of Akka with a real process.</summary>
+/// <summary>Writes one event in both formats. <c>NodeProcessSpec</c> tests the events of Akka with a real process.</summary>
 public sealed class FormatterTests
 {
     private const string Source = "akka.tcp://gossip-cluster@127.0.0.1:4053/user/gossip/links";

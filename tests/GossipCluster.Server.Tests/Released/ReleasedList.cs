@@ -8,7 +8,7 @@ internal sealed class ReleasedList(string path)
 {
     private const string Variable = "GOSSIPCLUSTER_RECORD_NEW";
 
-    public static string Folder { get; } = Path.Combine(ReferencePages.Repository, "tests", "GossipCluster.Node.Tests", "Released");
+    public static string Folder { get; } = Path.Combine(ReferencePages.Repository, "tests", "GossipCluster.Server.Tests", "Released");
 
     /// <summary>Asserts that the product has exactly the lines of this file in the folder Lists.</summary>
     public static void AssertIs(string name, IEnumerable<string> product)

@@ -18,7 +18,7 @@ public sealed class LinkFaultsTests
         var system = ActorSystem.Create("faults", ConfigurationFactory.ParseString($$"""
             akka.actor.provider = remote
             akka.loglevel = OFF
-            akka.remote.adapters.late = "{{typeof(LateAdapter.Provider).FullName}},GossipCluster.Node.Tests"
+            akka.remote.adapters.late = "{{typeof(LateAdapter.Provider).FullName}},GossipCluster.Server.Tests"
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0, applied-adapters = [late] }
             """));
         try

@@ -1,0 +1,3 @@
+using GossipCluster.MultiNode.TestKit;
+
+[assembly: AssemblyFixture(typeof(MachineTurn))]
