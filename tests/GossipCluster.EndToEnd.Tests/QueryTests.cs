@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using GossipCluster.EndToEnd.Tests.Releases;
@@ -95,20 +94,6 @@ public sealed class QueryTests : ClusterTest
 
         Assert.True(restore.ExitCode == 0, restore.Error);
         await AssertRoundAsync(0, Keys, node);
-    }
-
-    [Fact]
-    public async Task An_index_is_refused_while_a_member_has_an_older_version()
-    {
-        TakesLong();
-        Dictionary<string, string> asOld = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "documents" };
-        var cluster = await StartCompleteAsync(2, new ClusterPlan { EnvironmentOf = name => name == "n2" ? asOld : [] });
-        using var body = new StringContent("""{"props":{"indexes":["$key"]}}""", Encoding.UTF8, "application/json");
-
-        using var answer = await Http.PutAsync(new Uri(cluster[0].Url, "/types/sets/props"), body, Cancel);
-
-        Assert.Equal(HttpStatusCode.Conflict, answer.StatusCode);
-        Assert.Contains("without indexes: n2", await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
     }
 
     /// <summary>Each node increments each document three times. No query may miss a document whose sum is changing.</summary>

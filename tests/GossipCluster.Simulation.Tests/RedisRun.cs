@@ -46,7 +46,6 @@ internal sealed class RedisRun : ISeededRun
             IsAutomatic = true,
             IsScheduleFast = true,
             IsEncoded = seed % 2 == 0,
-            IsUpgrade = false,
             Expires = false,
             DelayMax = Pick([3, 10, 60]),
             RetryWindow = TimeSpan.FromSeconds(2),

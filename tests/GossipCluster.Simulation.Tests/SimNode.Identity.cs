@@ -8,8 +8,6 @@ namespace GossipCluster.Simulation.Tests;
 /// <content>Starts and stops of a node. Every start takes a new replica id: rule 6 (replica ids).</content>
 internal sealed partial class SimNode
 {
-    private const int LastOldIncarnation = 5;
-
     private static readonly TimeSpan DrainPatience = TimeSpan.FromMilliseconds(500);
 
     public void Start() => Start(knowsRing: true);
@@ -40,10 +38,6 @@ internal sealed partial class SimNode
         Do(shard => shard.Parts.Replicas.Assume(isKept ? Disk.Id!.Value : new ReplicaId(Name, generation)));
         if (world.IsScheduled) FollowSchedule();
         if (world.Watcher is not null) TickFeeds();
-
-        // New capabilities give each node a new view. The crash in between has also counted as an incarnation.
-        if (!world.Plan.IsUpgrade || Incarnation != LastOldIncarnation + 2) return;
-        foreach (var other in world.Nodes.Where(other => other != this)) other.See(other.View);
     }
 
     public void Crash(string how)

@@ -1,7 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -57,10 +56,6 @@ internal sealed partial class SimNode : IShardEffects
     {
         if (message is CoordinationMessage.ReadDigest or CoordinationMessage.ReadState or CoordinationMessage.ReadValue)
             PretendLateIsGone(to, Mutant.SlowIsGone);
-        if (message is MemoryIsFull or RemovedRequest or CoordinationMessage.NotTaken { Reason: RefusalReason.MemoryFull })
-            Check.That(!world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} knows nothing of full memory");
-        if (((message as VotersRequest)?.State ?? (message as VotersReply)?.State)?.Groups.Any(group => group.HasPrimaries) == true)
-            Check.That(to == Name || !world.Plan.IsUpgrade || !world.Node(to).IsOld, $"{to} knows nothing of past primaries");
         var origin = message is CoordinationMessage.Forward ? world.Attempts.GetValueOrDefault(message.Call) : null;
         var asked = origin is null ? 0 : ++origin.TimesAsked;
         var (incarnation, isDelivered) = (world.Node(to).Incarnation, false);

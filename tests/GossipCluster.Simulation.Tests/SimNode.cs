@@ -34,9 +34,6 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
 
     public bool IsAlive { get; private set; }
 
-    /// <summary>In a run with an upgrade: true if the node has the earlier version, in its first three incarnations.</summary>
-    public bool IsOld => Incarnation <= LastOldIncarnation && Name.Text[0] % 2 == 0;
-
     /// <summary>The index of the ring that the node sees.</summary>
     public int View { get; private set; }
 
@@ -88,7 +85,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     {
         View = view;
         world.Trace($"{Name} sees ring {Ring.Version}");
-        var seen = new SimView(world, Name, Ring)
+        var seen = new SimView(Name, Ring)
         {
             NVals = [.. NVals.Order()],
             LimitNVals = world.Plan.HasLimits && KnowsTypes ? [world.Plan.N] : [],
@@ -283,16 +280,9 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         }
     }
 
-    private sealed record SimView(Simulation World, NodeName Self, Ring Ring) : ShardView(Self, Ring)
+    private sealed record SimView(NodeName Self, Ring Ring) : ShardView(Self, Ring)
     {
-        public override bool Can(NodeName peer, Capability capability)
-        {
-            if (!World.Plan.IsUpgrade) return true;
-
-            // An old node runs the present code. It stores no past primaries only if it believes that the others lack them.
-            if (capability == Capability.PastPrimaries && World.Node(Self).IsOld) return false;
-            return !World.Node(peer).IsOld;
-        }
+        public override bool Can(NodeName peer, Capability capability) => true;
     }
 }
 

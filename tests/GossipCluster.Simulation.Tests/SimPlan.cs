@@ -56,9 +56,6 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// </summary>
     public bool StartsSynced { get; init; }
 
-    /// <summary>True if every other node starts with the previous release, and is upgraded later.</summary>
-    public bool IsUpgrade { get; init; }
-
     /// <summary>True if the shard's own schedule starts repairs. Otherwise the run starts each conversation until the faults end.</summary>
     public bool IsAutomatic { get; init; }
 
@@ -198,7 +195,6 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
         FirstMembers = 5 + (Seed / 2 % 4),
         Regions = 2 + (Seed % 2),
         RegionDelay = Math.Min(DelayMax, 30),
-        IsUpgrade = false,
         EventsMax = 4 * EventsMax,
     };
 
@@ -233,7 +229,6 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             RefusedConnections = random.Next(2) == 0 ? .7 : 0,
             HedgeDelay = TimeSpan.FromMilliseconds(random.Next(2) == 0 ? 50 : 15),
             StartsSynced = random.Next(3) != 0,
-            IsUpgrade = seed % 4 == 3,
             Deciding = seed % 4 < 2 && mutant == Mutant.None ? Decisions.DecidingMutant.None : null,
             WriteFailure = random.Next(4) == 0 ? .03 : 0,
             CrashBetweenEffects = random.Next(3) == 0 ? .01 : 0,

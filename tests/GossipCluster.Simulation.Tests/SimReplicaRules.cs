@@ -103,7 +103,7 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
     // The transfer keeps its number, but its content is the current state of the replica.
     public override FrozenReplica StateToSend(Replica replica, FrozenReplica frozen) => world.Mutant is Mutant.StreamEnd or Mutant.StreamStart
         ? new FrozenReplica(frozen.Transfer, world.Mutant == Mutant.StreamStart ? frozen.Clock : replica.Clock, replica.Table,
-        replica.Durable.Keys.Freeze(), KeyPieces.None, [])
+        replica.Durable.Keys.Freeze(), new KeyPieces(KeyBytesMax: long.MaxValue, PieceBytes: long.MaxValue), [])
         : base.StateToSend(replica, frozen);
 
     private static DotSet WithNextDots(DotSet dots)

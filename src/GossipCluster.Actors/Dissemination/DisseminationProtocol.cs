@@ -17,7 +17,7 @@ public enum UpdateKind : byte
     /// <summary>Rumours of the failure detector. They go from links to links.</summary>
     Rumours = 3,
 
-    /// <summary>A <see cref="Core.Cluster.Placement.MemoryReport"/>. Older nodes pass it on without reading it.</summary>
+    /// <summary>A <see cref="Core.Cluster.Placement.MemoryReport"/>.</summary>
     Memory = 4,
 }
 

@@ -184,7 +184,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _metadata.Tell(new MembershipProtocol.Subscribe(disseminator));
         var load = new LoadParts(_parts.Dissemination, disseminator, _links, _parts.Directory, _parts.Loads, _parts.Store.Repairs)
         {
-            Memory = _parts.Node.Capabilities.Has(Capability.MemoryReports) ? _parts.MemoryReports : null,
+            Memory = _parts.MemoryReports,
         };
         StartPart(LoadActor.CreateProps(_self, load, TimeProvider.System), "load");
         StartPart(
@@ -199,7 +199,6 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         var parts = new DeadNodesParts(_parts.RemoveDeadAfter, _parts.Directory, _links, _metadata, MeasureHandoff, _parts.Removals)
         {
             Memory = _parts.MemoryReports,
-            ReportsMemory = _parts.Node.Capabilities.Has(Capability.MemoryReports),
         };
         StartPart(DeadNodesActor.CreateProps(parts), "dead-nodes");
 

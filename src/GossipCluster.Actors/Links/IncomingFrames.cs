@@ -81,6 +81,12 @@ internal sealed class IncomingFrames(
             return null;
         }
 
+        if (state.View?.IsTooOld(head.From, head.Incarnation) == true)
+        {
+            delivery.Report(new LinkProtocol.OldMember(head.From));
+            return null;
+        }
+
         var link = links.To(head.From);
         if (head.Incarnation != link.Link.PeerIncarnation && !AdmitsProcess(head.From, messages)) return null;
         if (!link.IsOfSecondProcess(head)) return link;

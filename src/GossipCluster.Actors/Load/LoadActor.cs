@@ -75,7 +75,7 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
         _parts.Loads[_self] = new ReceivedLoad(load, now);
 
         Send(MessageKind.Load, UpdateKind.Load, load.ToBytes());
-        if (_parts.Memory is { } reports) ReportMemory(reports, entropy);
+        ReportMemory(_parts.Memory, entropy);
     }
 
     private void ReportMemory(MemoryReports reports, NodeEntropy entropy)
@@ -113,7 +113,7 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
     private void KeepMemory(NodeName origin, ReadOnlyMemory<byte> bytes)
     {
         if (!_parts.Directory.View.Ring.Contains(origin)) return;
-        if (MemoryReport.FromBytes(bytes.Span) is { } report) _parts.Memory?.Keep(origin, report);
+        if (MemoryReport.FromBytes(bytes.Span) is { } report) _parts.Memory.Keep(origin, report);
     }
 
     private void Keep(NodeName origin, ReadOnlyMemory<byte> report)
@@ -139,6 +139,6 @@ internal sealed record LoadParts(
     DisseminationSettings Options, IActorRef Disseminator, IActorRef Links, ClusterDirectory Directory,
     ConcurrentDictionary<NodeName, ReceivedLoad> Loads, IRepairs Repairs)
 {
-    /// <summary>Written by this actor alone. Null if the node imitates an older one.</summary>
-    public MemoryReports? Memory { get; init; }
+    /// <summary>Written by this actor alone.</summary>
+    public required MemoryReports Memory { get; init; }
 }

@@ -19,15 +19,18 @@ public sealed record ClusterView(NodeName Self, Ring Ring, ImmutableDictionary<N
     /// <summary>True if the ring has too many members for permanent links. Periodic messages must then not go to all of them.</summary>
     public bool IsLarge { get; init; }
 
-    /// <summary>What the nodes that have left the ring can read. They still vote and sync until they have handed off their data.</summary>
-    public ImmutableDictionary<NodeName, Capabilities> DepartedCapabilities { get; init; } = [];
+    /// <summary>The <see cref="PeerFacts.Start"/> of each node, also outside the ring, whose last known version is too old.</summary>
+    public ImmutableDictionary<NodeName, long> OldProcesses { get; init; } = [];
 
     /// <inheritdoc/>
     public override bool Can(NodeName peer, Capability capability) =>
-        (Peers.TryGetValue(peer, out var facts) ? facts.Capabilities : DepartedCapabilities.GetValueOrDefault(peer)).Has(capability);
+        Peers.TryGetValue(peer, out var facts) && facts.Capabilities.Has(capability);
 
     /// <inheritdoc/>
     public override bool HasReported(NodeName peer) => Peers.ContainsKey(peer);
+
+    /// <summary>True if this very process has reported a version that is too old. A later one may have been upgraded.</summary>
+    public bool IsTooOld(NodeName peer, long start) => OldProcesses.TryGetValue(peer, out var oldStart) && oldStart == start;
 }
 
 /// <summary>The facts that a node last published about itself. Only that node writes them; the greatest incarnation wins.</summary>

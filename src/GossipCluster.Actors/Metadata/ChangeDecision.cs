@@ -3,7 +3,6 @@ using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Actors.Metadata;
 
@@ -69,7 +68,7 @@ internal static class ChangeDecision
     {
         var schema = Schema.Of(table);
         var type = put.Change.ApplyTo(schema.Types.GetValueOrDefault(put.Change.Type.Name));
-        if ((schema.Refuse(type) ?? RefuseForOlderNodes(table, type)) is { } refusal) return (null, refusal);
+        if (schema.Refuse(type) is { } refusal) return (null, refusal);
 
         var indexes = IndexEntriesFor(table, schema, type);
         var newNames = indexes.Count(index => table.Find(index.Name) is null);
@@ -92,15 +91,6 @@ internal static class ChangeDecision
     {
         var members = table.Ring(partitionCount: 1).Members.Select(member => member.Name);
         return [.. members.Where(member => PeerFactsValue.In(table, member)?.Capabilities.Has(capability) != true)];
-    }
-
-    private static MetadataError.OlderNodes? RefuseForOlderNodes(MetadataTable table, BucketType type)
-    {
-        var isOfDocuments = type.DataType == DataType.Document;
-        if (!isOfDocuments && type.Properties.Indexes.Names.IsEmpty) return null;
-
-        var older = MembersWithout(table, Capability.Documents);
-        return older.Count == 0 ? null : new MetadataError.OlderNodes(isOfDocuments ? "documents" : "indexes", [.. older]);
     }
 
     private static MetadataEntry EntryOf(MetadataProtocol.NoteLoad load, MetadataTable table, NodeName author)

@@ -159,10 +159,7 @@ public sealed class ClusterDirectory : ISchema
     private static SchemaReply SchemaReplyOf(ChangeReply reply) => reply switch
     {
         ChangeReply.Done done => new SchemaReply(null, done.Nodes),
-        ChangeReply.Refused refused => new SchemaReply(refused.Error.Sentence, 0)
-        {
-            NeedsUpgrade = refused.Error is MetadataError.OlderNodes,
-        },
+        ChangeReply.Refused refused => new SchemaReply(refused.Error.Sentence, 0),
         ChangeReply.Undecided undecided => new SchemaReply(undecided.Sentence, 0) { IsTemporary = true, MayStillHappen = true },
         _ => throw new UnreachableException(reply.GetType().Name),
     };
@@ -225,13 +222,19 @@ public sealed class ClusterDirectory : ISchema
         }
 
         ImmutableArray<NodeName> departed = [.. table.Departed()];
+        var oldProcesses = ImmutableDictionary.CreateBuilder<NodeName, long>();
+        foreach (var node in peers.Keys.Concat(departed))
+        {
+            var facts = peers.GetValueOrDefault(node) ?? PeerFactsValue.In(table, node);
+            if (facts is { Capabilities.IsTooOld: true }) oldProcesses[node] = facts.Start;
+        }
+
         return new ClusterView(View.Self, ring, peers.ToImmutable())
         {
             Lineage = table.Lineage,
             IsLarge = ring.Members.Length > MeshMembersMax,
             Departed = departed,
-            DepartedCapabilities = departed.ToImmutableDictionary(
-                node => node, node => PeerFactsValue.In(table, node)?.Capabilities ?? default),
+            OldProcesses = oldProcesses.ToImmutable(),
             Homes = table.Homes(),
             FirstRegion = table.DefaultHome(),
             HasOtherSeeds = HasOtherSeeds,

@@ -4,8 +4,8 @@ using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Metadata;
 
-/// <summary>Tells the operator what to do if a node from before 0.4 is running (docs/design.md#0025).</summary>
-/// <remarks>The links ignore the frames of such a node, and it cannot read metadata messages, which have the origin.</remarks>
+/// <summary>Tells the operator what to do if a node from before 0.5 is running (docs/design.md#0025).</summary>
+/// <remarks>The links ignore the frames of such a node.</remarks>
 internal sealed class OldNodes(MetadataParts parts, StartRunner start)
 {
     private const int NodesMax = 1_000;
@@ -34,11 +34,14 @@ internal sealed class OldNodes(MetadataParts parts, StartRunner start)
     {
         if (parts.Start.IsRefused) return;
         _patientUntil ??= parts.Now + PatienceForOthers;
-        if (parts.Peers.HasReachedAny) Complain(member);
+
+        // A link to an old process works until its version is known.
+        var hasReachedNewer = parts.Peers.EverReached.Any(peer => !parts.Directory.View.OldProcesses.ContainsKey(peer));
+        if (hasReachedNewer) Complain(member);
         else if (parts.Now >= _patientUntil) start.Refuse(new MetadataError.TooOld([member]).Sentence);
     }
 
-    /// <summary>An old node that looks for its cluster shows itself only by sending the same question again and again.</summary>
+    /// <summary>A node from before 0.4 cannot read replies, which have the origin. It shows itself by repeating its question.</summary>
     public void NoteContact(MetadataEnvelope contact)
     {
         var table = parts.Table.Durable;
@@ -57,6 +60,6 @@ internal sealed class OldNodes(MetadataParts parts, StartRunner start)
         if (_refusedAt.TryGetValue(node, out var last) && parts.Now < last + RepeatAfter) return;
         if (_refusedAt.Count >= NodesMax) _refusedAt.Clear();
         _refusedAt[node] = parts.Now;
-        parts.Log.Error("Refused the node {Node}, which has version 0.3 or older. {Advice}", node, MetadataError.TooOld.Advice);
+        parts.Log.Error("Refused the node {Node}, which has version 0.4 or older. {Advice}", node, MetadataError.TooOld.Advice);
     }
 }

@@ -9,6 +9,7 @@ namespace GossipCluster.Actors.Metadata;
 internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
 {
     private readonly SortedSet<NodeName> _reachable = [];
+    private readonly HashSet<NodeName> _everReached = [];
     private readonly SortedDictionary<NodeName, ClusterSide> _sides = [];
     private readonly HashSet<NodeName> _met = [];
     private NodeName? _preferred;
@@ -17,8 +18,8 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
     /// <summary>Peers that links reach.</summary>
     public IReadOnlySet<NodeName> Reachable => _reachable;
 
-    /// <summary>True once a link has reached any peer.</summary>
-    public bool HasReachedAny { get; private set; }
+    /// <summary>The peers that a link has reached at any time.</summary>
+    public IReadOnlySet<NodeName> EverReached => _everReached;
 
     /// <summary>This node's side in Akka.Cluster. Every message carries it.</summary>
     public ClusterSide OwnSide { get; set; }
@@ -32,7 +33,7 @@ internal sealed class PeerExchange(NodeName self, OwnCluster cluster)
     /// <summary>True if this changes the peer's state.</summary>
     public bool SetReachable(NodeName peer, bool isReachable)
     {
-        HasReachedAny |= isReachable;
+        if (isReachable) _everReached.Add(peer);
         return isReachable ? _reachable.Add(peer) : _reachable.Remove(peer);
     }
 

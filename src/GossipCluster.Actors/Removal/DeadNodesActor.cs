@@ -72,7 +72,7 @@ internal sealed class DeadNodesActor : ReceiveActor, IWithTimers
             DiskTakesWrites = _parts.Directory.DiskTakesWrites,
             IsLarge = cluster.IsLarge,
             Memory = memory,
-            Unmeasured = [.. cluster.Ring.Members.Select(member => member.Name).Where(IsUnmeasured)],
+            Unmeasured = [.. cluster.Ring.Members.Select(member => member.Name).Where(node => !memory.ContainsKey(node))],
         };
         var effects = _removal.Check(view, NodeClock.Now);
         _parts.Plans.Current = _removal.Plans;
@@ -81,9 +81,6 @@ internal sealed class DeadNodesActor : ReceiveActor, IWithTimers
         // The shards are asked only while there is something to report.
         if (effects.Any(effect => effect is RemovalEffect.Send)) AskShards();
         else _handoff = null;
-
-        bool IsUnmeasured(NodeName node) =>
-            !memory.ContainsKey(node) && (node == cluster.Self ? _parts.ReportsMemory : cluster.Can(node, Capability.MemoryReports));
     }
 
     private void AskShards()
@@ -137,7 +134,4 @@ internal sealed record DeadNodesParts(
 {
     /// <summary>The last report of each node about its memory.</summary>
     public MemoryReports Memory { get; init; } = new();
-
-    /// <summary>True if this node has <see cref="Capability.MemoryReports"/>.</summary>
-    public bool ReportsMemory { get; init; }
 }

@@ -46,9 +46,6 @@ public readonly record struct SchemaReply(string? Refusal, int Nodes)
 
     /// <summary>True if the node has begun the change, and does not know its result.</summary>
     public bool MayStillHappen { get; init; }
-
-    /// <summary>True if the change is refused until all members are upgraded.</summary>
-    public bool NeedsUpgrade { get; init; }
 }
 
 /// <summary>A bucket type: the data type and the replication of all its buckets.</summary>

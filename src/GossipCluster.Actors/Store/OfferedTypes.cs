@@ -20,8 +20,6 @@ internal sealed class OfferedTypes(ISchema schema)
         await ((Task)creation).WaitAsync(command.Timeout / 2, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var found = schema.Find(type.Name);
         if (found?.DataType == type.DataType && found.N == type.N) return null;
-        if (creation.IsCompleted && await creation is { NeedsUpgrade: true, Refusal: { } older })
-            return new WriteReply.Refused(new OperationError(OperationProblem.OlderNodes, older, type.DataType));
 
         var reason = found is not null ? $"Another client has just created the bucket type '{type.Name}'. Try again."
             : creation.IsCompleted && (await creation).Refusal is { } refusal ? refusal

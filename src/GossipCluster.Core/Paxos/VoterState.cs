@@ -16,7 +16,7 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
 {
     public static readonly VoterState None = new(0, [new VoterGroup(VoterGroup.Common, Configuration.None)]);
 
-    /// <summary>Release 0.4 reads only states without past or seen primaries.</summary>
+    /// <summary>A state without past or seen primaries has the form that release 0.4 has stored.</summary>
     public static readonly Form<VoterState> Form = new(Read, Write);
 
     private const byte VersionWithoutPrimaries = 2;
@@ -50,10 +50,6 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
 
         return state;
     }
-
-    /// <summary>What release 0.4 can read of this state.</summary>
-    public VoterState WithoutPrimaries() =>
-        HasPrimaries ? this with { Groups = [.. Groups.Select(group => group with { Past = [], SeenPrimaries = [] })] } : this;
 
     public Record ToRecord()
     {

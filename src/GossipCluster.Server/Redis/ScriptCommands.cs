@@ -54,7 +54,7 @@ internal static class ScriptCommands
             throw new RedisCommandException($"CROSSSLOT In this database, a script can have only one key. {ScriptRefusals.Remedy}");
         onlyReads |= DeclaresNoWrites(script.Span);
         var mayPublish = !onlyReads && client.Caller!.May(Access.Write, Actors.Store.BucketType.Redis.Name, ChannelCommands.Bucket);
-        var rights = ScriptRights.Resp3Values;
+        var rights = ScriptRights.None;
         if (!client.Server.Memory.IsShort) rights |= ScriptRights.Grow;
         if (mayPublish) rights |= ScriptRights.Publish;
         var command = onlyReads ? "EVAL.READ" : "EVAL.WRITE";

@@ -260,10 +260,11 @@ public sealed class MetadataActorTests : TestKit
     }
 
     [Fact]
-    public async Task A_node_that_has_left_the_ring_keeps_its_capabilities()
+    public async Task A_process_of_0_4_is_too_old_also_after_it_has_left_the_ring()
     {
         var metadata = await StartInRingAsync();
-        var facts = PeerFactsValue.Of(new PeerFacts(1, Address(2), "http://n2", "0.5.0") { Capabilities = Capabilities.All });
+        var capabilities = new Capabilities(Bits: 0x1FFF_FFFF);
+        var facts = PeerFactsValue.Of(new PeerFacts(1, Address(2), "http://n2", "0.4.0") { Start = 7, Capabilities = capabilities });
         var member = RingOf(N2).Find(MetadataName.Ring(N2))!;
         metadata.Tell(new MetadataProtocol.Learned([member, MetadataEntry.Of(MetadataName.Node(N2), 1, N2, facts)]));
         await SaveAllAsync(2);
@@ -274,7 +275,8 @@ public sealed class MetadataActorTests : TestKit
         await SaveAllAsync(1);
 
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.Departed.Contains(N2)));
-        Assert.True(_directory.View.Can(N2, Capability.PastPrimaries));
+        Assert.True(_directory.View.IsTooOld(N2, start: 7));
+        Assert.False(_directory.View.IsTooOld(N2, start: 8));
     }
 
     [Fact]
@@ -553,7 +555,7 @@ public sealed class MetadataActorTests : TestKit
         var member = RingOf(N2).Find(MetadataName.Ring(N2))!;
         metadata.Tell(new MetadataProtocol.Learned([member, MetadataEntry.Of(MetadataName.Node(N2), 1, N2, facts)]));
         await SaveAllAsync(2);
-        if (hasReachedOther) await ReachAsync(metadata, N3);
+        await ReachAsync(metadata, hasReachedOther ? N3 : N2);
         var events = CreateTestProbe();
         Sys.EventStream.Subscribe(events, typeof(MetadataProtocol.ClusterMismatch));
         Sys.EventStream.Subscribe(events, typeof(Error));
@@ -562,7 +564,7 @@ public sealed class MetadataActorTests : TestKit
 
         var reaction = await events.ExpectMsgAsync<object>();
         Assert.IsType(hasReachedOther ? typeof(Error) : typeof(MetadataProtocol.ClusterMismatch), reaction);
-        Assert.Contains("upgrade all nodes to 0.4 first", reaction.ToString(), StringComparison.Ordinal);
+        Assert.Contains("upgrade all nodes to 0.5 first", reaction.ToString(), StringComparison.Ordinal);
 
         Task<bool> HearOldMemberAsync()
         {

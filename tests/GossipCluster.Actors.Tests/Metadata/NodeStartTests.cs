@@ -251,13 +251,13 @@ public sealed class NodeStartTests
     public void A_new_node_waits_until_no_member_is_too_old()
     {
         LearnCluster("eu");
-        var facts = new PeerFacts(1, Address(2), "http://n2", "0") { Capabilities = new Capabilities(Bits: 0x1FFFF) };
+        var facts = new PeerFacts(1, Address(2), "http://n2", "0") { Capabilities = new Capabilities(Bits: 0x1FFF_FFFF) };
         Save(MetadataEntry.Of(MetadataName.Node(N2), 1, N2, PeerFactsValue.Of(facts)));
         var start = NodeOf(seeds: [Address(2)], "us");
 
         Run(start, Start);
         Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
-        Assert.StartsWith("These members have version 0.3 or older: n2.", start.WaitingFor, StringComparison.Ordinal);
+        Assert.StartsWith("These members have version 0.4 or older: n2.", start.WaitingFor, StringComparison.Ordinal);
 
         Save(MetadataEntry.Of(MetadataName.Node(N2), 2, N2, PeerFactsValue.Of(facts with { Capabilities = Capabilities.All })));
         Run(start, Start);

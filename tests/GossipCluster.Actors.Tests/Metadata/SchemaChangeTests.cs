@@ -4,9 +4,6 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Tests.Metadata;
 
@@ -49,23 +46,6 @@ public sealed class SchemaChangeTests() : TestKit("akka { loglevel = ERROR, log-
         await ExpectMsgAsync<MetadataProtocol.PutType>();
         LastSender.Tell(new ChangeReply.Done(3), TestActor);
         Assert.Null((await put).Refusal);
-    }
-
-    [Fact]
-    public async Task The_first_document_is_refused_for_good_while_a_member_is_older()
-    {
-        _directory.Attach(TestActor);
-        var put = new Operation.EditDocument(new DocumentStep.SetObject([]));
-        var command = new WriteCommand(Key.Of("documents", "b", "k"), DataType.Document, put, new WriteQuorum(3, 2, 2, 0, 0))
-        {
-            Timeout = TimeSpan.FromMinutes(1), TimeToLive = null,
-        };
-        var creation = new OfferedTypes(_directory).CreateAsync(BucketType.Offered("documents")!, command);
-        await ExpectMsgAsync<MetadataProtocol.PutType>();
-
-        LastSender.Tell(new ChangeReply.Refused(new MetadataError.OlderNodes("documents", [NodeName.Of("n2")])), TestActor);
-
-        Assert.Equal(OperationProblem.OlderNodes, Assert.IsType<WriteReply.Refused>(await creation).Error.Problem);
     }
 
     [Fact]

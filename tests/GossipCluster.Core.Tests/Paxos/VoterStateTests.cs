@@ -33,12 +33,13 @@ public sealed class VoterStateTests
         var past = new PastPrimaries([NodeName.Of("b")], LastNumber: 1);
         var group = new VoterGroup(VoterGroup.Common, First) { Past = [past], SeenPrimaries = [NodeName.Of("c")] };
         var state = new VoterState(Disk: 5, [group]);
+        var withoutPrimaries = new VoterState(Disk: 5, [new VoterGroup(VoterGroup.Common, First)]);
         const string Older = "0500000000000000" + "01" + "00" + "0107" + "01" + "01610500000000000000" + "00" + "00" + "00" + "00";
 
         Assert.True(VoterState.Form.TryRead(state.ToRecord().Bytes.Span, out var read, out _));
 
         Assert.Equal("03" + Older + "01" + "010162" + "01" + "010163", Convert.ToHexString(read.ToRecord().Bytes.Span));
-        Assert.Equal("02" + Older, Convert.ToHexString(read.WithoutPrimaries().ToRecord().Bytes.Span));
+        Assert.Equal("02" + Older, Convert.ToHexString(withoutPrimaries.ToRecord().Bytes.Span));
     }
 
     [Fact]

@@ -107,7 +107,7 @@ public sealed class OldProgramSpec : ClusterTest
         members[0].Install(null);
         await members[0].RestartAsync();
         Assert.Equal(3, await members[0].Exited.WaitAsync(Patience, Cancel));
-        await WaitForLogAsync(members[0], "These members have version 0.3 or older");
+        await WaitForLogAsync(members[0], "These members have version 0.4 or older");
 
         await members[1].StopAsync();
         await members[2].StopAsync();
@@ -118,18 +118,25 @@ public sealed class OldProgramSpec : ClusterTest
         foreach (var old in cluster.Skip(2).Reverse())
         {
             await old.RestartAsync();
-            await WaitForLogAsync(members[0], $"Refused the node {old.Name}, which has version 0.3 or older");
+            await WaitForLogAsync(members[0], $"Refused the node {old.Name}, which has version 0.4 or older");
             await old.StopAsync();
         }
 
-        members[2].Install(null);
-        await members[2].RestartAsync();
-        foreach (var node in members) await WaitForMembersAsync(node);
+        // A new node of 0.4 has entered the ring before its version was known.
+        var hasEntered = AssemblyName.GetAssemblyName(program).Version >= new Version(0, 4);
+        if (hasEntered) members = [.. cluster];
+        foreach (var old in members[2..])
+        {
+            old.Install(null);
+            await old.RestartAsync();
+        }
+
+        foreach (var node in members) await WaitForMembersAsync(node, members.Length);
         foreach (var node in members) await Healing.AssertCountersAsync(node, Counters, 1, Cancel);
-        Assert.Equal(3, (await members[0].Client.MembersAsync(Cancel)).Count);
+        Assert.Equal(members.Length, (await members[0].Client.MembersAsync(Cancel)).Count);
     }
 
-    private static bool IsTooOld(string program) => AssemblyName.GetAssemblyName(program).Version < new Version(0, 4);
+    private static bool IsTooOld(string program) => AssemblyName.GetAssemblyName(program).Version < new Version(0, 5);
 
     private static Task WaitForMembersAsync(ClusterNode node, int reachable = 3) => Eventually.EqualAsync(
         reachable, async cancel => (await node.Client.MembersAsync(cancel)).Count(member => member.Reachable), Patience, Cancel);

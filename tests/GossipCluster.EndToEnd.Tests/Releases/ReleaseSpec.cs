@@ -148,7 +148,7 @@ public sealed class ReleaseSpec : ClusterTest
 
         Assert.Equal(3, await node.Exited.WaitAsync(Patience, Cancel));
         var log = await node.LogAsync(Cancel);
-        Assert.Contains("members have version 0.3 or older: n2. This version runs only beside 0.4", log, StringComparison.Ordinal);
+        Assert.Contains("members have version 0.4 or older: n2. This version runs only beside 0.5", log, StringComparison.Ordinal);
 
         // The node closes connections on which it has accepted nothing. Returns false once it has closed its port.
         async Task<bool> SendHeartbeatAsync()

@@ -118,17 +118,6 @@ public sealed class DeviceWaitTests
         Assert.Single(Await(Send(_story.C, Wait)).Sync.Ranges[0].Documents);
     }
 
-    [Fact]
-    public void No_request_is_forwarded_while_a_member_could_not_read_it()
-    {
-        var upgrade = new Story(change: plan => plan with { HasAtomicBucket = true, IsUpgrade = true });
-
-        var request = Send(new[] { upgrade.A, upgrade.B, upgrade.C }.First(node => !node.IsOld), Wait);
-        upgrade.Wait(.05);
-
-        Assert.Equal(OperationProblem.OlderNodes, Assert.IsType<WriteReply.Refused>(request.Reply).Error.Problem);
-    }
-
     private static BatchStep OnTea(Operation operation) => new("tea", new(operation), TimeToLive: null, ReturnsValue: false);
 
     private static Request Send(SimNode node, Operation operation, string bucket = "north")

@@ -45,7 +45,7 @@ internal sealed class DecidingRun : ISeededRun
         var plan = SimPlan.Of(seed) with
         {
             Deciding = mutant, N = n, W = (n / 2) + 1, Nodes = 5, Partitions = 1, IsAutomatic = true, IsScheduleFast = _random.Next(2) == 0,
-            IsUpgrade = false, Expires = false, HasEqualClocks = true, DelayMax = Pick([3, 3, 10, 30]), Loss = Pick([0, 0, .05]),
+            Expires = false, HasEqualClocks = true, DelayMax = Pick([3, 3, 10, 30]), Loss = Pick([0, 0, .05]),
             CrashBetweenEffects = Pick([0, 0, .001]), RetryWindow = TimeSpan.FromSeconds(2), PaceMax = 64 << 20, EventsMax = 300_000,
             SliceInterval = TimeSpan.FromMilliseconds(.1),
             HasFounders = n != Founding.FoundersN, HasAtomicBucket = _clients is BucketClients,

@@ -31,7 +31,6 @@ internal sealed class DocumentRun : ISeededRun, IClients
         plan = plan with
         {
             Steps = Steps,
-            IsUpgrade = false,
             SliceInterval = plan.SliceInterval ?? TimeSpan.FromMilliseconds(.1),
             BusyType = DataType.Document,
             Replica = plan.Replica with { DocumentRules = new BrokenDocumentRules(mutant) },

@@ -20,7 +20,7 @@ internal sealed class QueryRun : ISeededRun
     {
         _random = new Random(seed);
         var plan = SimPlan.Of(seed);
-        plan = plan with { IsUpgrade = false, StartsSynced = true, DelayMax = Math.Min(plan.DelayMax, 80), EventsMax = 200_000 };
+        plan = plan with { StartsSynced = true, DelayMax = Math.Min(plan.DelayMax, 80), EventsMax = 200_000 };
         World = new Simulation(seed % 23 == 0 ? plan.InRegions() : plan, trace) { IndexRules = new SimIndexRules(mutant) };
         _queries = new QueryClients(World, Keys, ["/v", "/o/v", IndexList.Keys], ValueMax);
     }

@@ -86,7 +86,7 @@ public sealed class DeadNodeRemoval
         var reportsAbsence = view.IsLarge ? Plans.Any(plan => IsNear(plan, guards)) : !missed.IsEmpty;
         if (reportsAbsence || !guards.Candidates.IsEmpty || returning.Count > 0 || own.WasDead)
         {
-            var report = new RemovalReport(view.Ring.Version, view.IsMoving, Confirmed(view, guards, missed));
+            var report = new RemovalReport(view.Ring.Version, view.IsMoving, missed);
             effects.Add(new RemovalEffect.Send([.. guards.Peers, .. returning.Order()], report));
         }
 
@@ -99,13 +99,6 @@ public sealed class DeadNodeRemoval
         !view.Ring.Contains(node)
         && view.Table.RingEntryOf(node) is { WasDead: true } entry
         && view.Table.MemberOf(node, entry).Region == region;
-
-    /// <summary>Older nodes do not look at memory. They wait too, because no node removes a member that a peer does not confirm.</summary>
-    private ImmutableArray<NodeName> Confirmed(RemovalView view, RemovalGuards guards, ImmutableArray<NodeName> missed)
-    {
-        if (guards.Peers.All(view.Memory.ContainsKey)) return missed;
-        return [.. missed.Except(Plans.Where(plan => plan.Hold?.Guard == RemovalGuard.Memory).Select(plan => plan.Node))];
-    }
 
     /// <summary>Reports go from all to all. So in a large ring they begin only when this node or a majority is about to vote.</summary>
     private bool IsNear(RemovalPlan plan, RemovalGuards guards) =>

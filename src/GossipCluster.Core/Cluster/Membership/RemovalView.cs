@@ -18,7 +18,7 @@ public sealed record RemovalView(MetadataTable Table, Ring Ring, ImmutableArray<
     /// <summary>The last report of each node about its memory, this node included.</summary>
     public IReadOnlyDictionary<NodeName, MemoryReport> Memory { get; init; } = ImmutableDictionary<NodeName, MemoryReport>.Empty;
 
-    /// <summary>The members that have <see cref="Capability.MemoryReports"/>, but whose first report has not arrived.</summary>
+    /// <summary>The members whose first report about their memory has not arrived.</summary>
     public ImmutableArray<NodeName> Unmeasured { get; init; } = [];
 
     /// <summary>False while this node's disk takes no writes.</summary>

@@ -6,22 +6,6 @@ namespace GossipCluster.Core.Cluster.Metadata;
 /// <remarks>The numbers are on disk and on the wire: never change or reuse one.</remarks>
 public enum Capability : byte
 {
-    /// <summary>Reports its memory and the sizes of its replicas, and holds back a removal that does not fit.</summary>
-    /// <remarks>It also reads that a primary is full, limits decisions for it, and tells it which of its items are removed.</remarks>
-    MemoryReports = 29,
-
-    /// <summary>Reads keys in pieces, aliases, packed proposals and typed replies, and waits for commands that take long.</summary>
-    LargeKeys = 30,
-
-    /// <summary>As a voter, remembers the primaries of rings that got no configuration, and fetches their plain writes.</summary>
-    PastPrimaries = 31,
-
-    /// <summary>Stores documents, and answers queries on indexes.</summary>
-    Documents = 32,
-
-    /// <summary>Decides the requests of devices that keep offline copies.</summary>
-    OfflineCopies = 33,
-
     /// <summary>Indexes all usual spellings of a time by their moment.</summary>
     TimeSpellings = 34,
 
@@ -37,7 +21,7 @@ public enum Capability : byte
 public readonly record struct Capabilities(ulong Bits)
 {
     // The capabilities of the previous release. Every node that can run beside this one has them.
-    private const ulong OfPreviousRelease = (1UL << (int)Capability.MemoryReports) - 1;
+    private const ulong OfPreviousRelease = (1UL << (int)Capability.TimeSpellings) - 1;
 
     private static readonly string[] Names =
     [

@@ -82,7 +82,7 @@ public sealed class Lineage
     }
 
     /// <summary>False if this cluster may hold a copy of data that the other one has.</summary>
-    /// <param name="other">Null for a message of 0.4, whose cluster has loaded nothing.</param>
+    /// <param name="other">Null if the sender has named no origin.</param>
     public bool Admits(ClusterOrigin? other) =>
         !IsLoaded || (other is { } known && (_ids.Contains(known.Id) || known.FormedAt > Own!.Value.LoadedAt));
 

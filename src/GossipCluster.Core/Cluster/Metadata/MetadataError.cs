@@ -63,19 +63,11 @@ public abstract record MetadataError
     public sealed record TooOld(ImmutableArray<NodeName> Nodes) : MetadataError
     {
         /// <summary>What an operator must do.</summary>
-        public const string Advice = "This version runs only beside 0.4 or later. "
-            + "Either upgrade all nodes to 0.4 first, one at a time, or stop all nodes and then start them with this version.";
+        public const string Advice = "This version runs only beside 0.5 or later. "
+            + "Either upgrade all nodes to 0.5 first, one at a time, or stop all nodes and then start them with this version.";
 
         /// <inheritdoc/>
-        public override string Sentence => $"These members have version 0.3 or older: {string.Join(", ", Nodes)}. {Advice}";
-    }
-
-    /// <summary>Some members run a version that could not read what the change allows.</summary>
-    public sealed record OlderNodes(string Feature, ImmutableArray<NodeName> Nodes) : MetadataError
-    {
-        /// <inheritdoc/>
-        public override string Sentence =>
-            $"These members run a version without {Feature}: {string.Join(", ", Nodes)}. Upgrade them first.";
+        public override string Sentence => $"These members have version 0.4 or older: {string.Join(", ", Nodes)}. {Advice}";
     }
 
     /// <summary>The region of a node does not fit the ring.</summary>

@@ -48,7 +48,7 @@ public sealed record NodeMemory(NodeName Name, long LimitBytes, long? UsedBytes,
     // A node that is full for other reasons is no fuller with a two-hundredth of its memory.
     private const int NegligiblePart = 200;
 
-    /// <summary>True for a new or an older node. It is assumed to have the memory of the member with the nearest weight.</summary>
+    /// <summary>True for a node without a report. It is assumed to have the memory of the member with the nearest weight.</summary>
     public bool IsAssumed => UsedBytes is null;
 
     /// <summary><see cref="AfterBytes"/> as a share of the limit, rounded up. It can be above 100.</summary>

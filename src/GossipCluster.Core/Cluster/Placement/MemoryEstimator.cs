@@ -61,7 +61,7 @@ public sealed class MemoryEstimator
         return new MemoryEstimate([.. after.Members.Select(member => MemoryOf(member, loads[member.Name]))]);
     }
 
-    /// <summary>The size of each partition under one n_val. One that only older nodes hold is assumed to have the mean size.</summary>
+    /// <summary>The size of each partition under one n_val. One that no node has reported is assumed to have the mean size.</summary>
     private static IEnumerable<ReplicaSize> SizesOf(IGrouping<int, Copy> copies, int partitionCount)
     {
         var byPartition = copies.ToLookup(copy => copy.Size.Partition);

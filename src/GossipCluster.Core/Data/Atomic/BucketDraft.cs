@@ -113,7 +113,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public void Spend(long bytes) => _budget.Spend(bytes);
 
     /// <summary>Lets the rest of the request go through all data of the bucket: see <see cref="BucketBudget"/>.</summary>
-    public void EarnWork() => _budget.Earns = !context.LacksLargeKeys;
+    public void EarnWork() => _budget.Earns = true;
 
     /// <summary>The size of the items of a name.</summary>
     public int BytesOf(Key name) => drafts.BytesOf(drafts.HomeOf(name));

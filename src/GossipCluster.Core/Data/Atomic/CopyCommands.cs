@@ -42,7 +42,7 @@ internal static class CopyCommands
     private static async Sliced Move(BucketDraft bucket, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to)
     {
         var source = bucket.KeyOf(from);
-        if (bucket.Context.LacksLargeKeys || bucket.BytesOf(source) < bucket.Drafts.Options.AliasBytesMin)
+        if (bucket.BytesOf(source) < bucket.Drafts.Options.AliasBytesMin)
         {
             await Replace(bucket, from, to);
             await bucket.Call("DEL", from);

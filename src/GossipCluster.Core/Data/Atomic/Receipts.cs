@@ -28,8 +28,7 @@ internal static class Receipts
         if (!bucket.Rules.FindsReceipts || await Load(bucket, KeyOf(bucket, id)) is not { } receipt || receipt.Number < id.Number)
             return null;
 
-        if (receipt.Number > id.Number) return [];
-        return bucket.Context.LacksLargeKeys ? RoomAsText.Read(receipt.Replies) : receipt.Replies;
+        return receipt.Number > id.Number ? [] : receipt.Replies;
     }
 
     public static async Sliced Keep(BucketDraft bucket, RequestId id, IReadOnlyList<RedisReply> replies)
@@ -38,7 +37,6 @@ internal static class Receipts
         if (replies.Sum(reply => reply.Size) > ReplyBytesMax)
             replies = [.. replies.Select(reply => reply.Size <= shareBytes ? reply : Lost)];
 
-        if (bucket.Context.LacksLargeKeys) replies = RoomAsText.Write(replies);
         await Store(bucket, KeyOf(bucket, id), id.Number, replies, SessionTime);
     }
 

@@ -8,9 +8,6 @@ namespace GossipCluster.Core.Data.Items;
 /// <param name="PieceBytes">The approximate size of a piece.</param>
 internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)
 {
-    /// <summary>Divides no key.</summary>
-    public static readonly KeyPieces None = new(long.MaxValue, long.MaxValue);
-
     /// <summary>True if each piece also has the notes and records that are needed to read its part of the value.</summary>
     /// <remarks>Such pieces overlap, so no replica can store them.</remarks>
     public bool AreReadable { get; init; }

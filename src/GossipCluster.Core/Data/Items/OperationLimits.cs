@@ -60,7 +60,4 @@ public sealed record OperationLimits
 
     /// <summary>True if a key is beyond <see cref="WholeKeyBytesMax"/>. Only keys of Redis clients grow so far.</summary>
     internal bool IsHuge(ItemTree tree) => tree.ByteCount > WholeKeyBytesMax && tree.Type == DataType.Map;
-
-    /// <summary>The size beyond which a Redis key takes only removes.</summary>
-    internal int RedisKeyBytesMaxIf(bool lacksLargeKeys) => lacksLargeKeys ? KeyBytesMax : RedisKeyBytesMax;
 }

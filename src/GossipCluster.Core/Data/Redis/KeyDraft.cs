@@ -19,7 +19,6 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     private bool _isWhole;
     private bool _isAtomic;
     private Action<OperationStager, double>? _stageOldShare;
-    private bool _lacksLargeKeys;
     private ulong _random;
 
     public Key Key => _key;
@@ -77,7 +76,6 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
         _isAtomic = key.IsAtomic;
         _stageOldShare = context.StageOldShare;
-        _lacksLargeKeys = context.LacksLargeKeys;
         ReplyBytesMax = run.ReplyBytesMax;
         Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
@@ -163,7 +161,6 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
             OmitsPresence = true,
             HasCondition = HasCondition && !_isAtomic,
             StageOldShare = _stageOldShare,
-            LacksLargeKeys = _lacksLargeKeys,
         };
         if (await _steps!.Add(operation, step, _view?.Notes) is { } error)
         {

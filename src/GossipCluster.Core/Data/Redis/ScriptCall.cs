@@ -4,7 +4,7 @@ using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Core.Data.Redis;
 
-/// <summary>What the node of the client allows a script to do. The numbers are on the wire.</summary>
+/// <summary>What the node of the client allows a script to do. The numbers are on the wire, where 0.5 also sets 4.</summary>
 [Flags]
 public enum ScriptRights
 {
@@ -16,9 +16,6 @@ public enum ScriptRights
 
     /// <summary>PUBLISH.</summary>
     Publish = 2,
-
-    /// <summary>A result with the types of RESP3. Only nodes of 0.4 ask for this right.</summary>
-    Resp3Values = 4,
 }
 
 /// <summary>How the errors begin that say that a script needs more than this store offers.</summary>

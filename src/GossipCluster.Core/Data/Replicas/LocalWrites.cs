@@ -141,7 +141,7 @@ internal sealed class LocalWrites
             return OperationError.TooLarge($"The key has {tree.ByteCount} bytes, which is too much to have an ETag.", type);
 
         // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
-        var bytesMax = key.IsOfRedis && type == DataType.Map ? limits.RedisKeyBytesMaxIf(context.LacksLargeKeys) : limits.KeyBytesMax;
+        var bytesMax = key.IsOfRedis && type == DataType.Map ? limits.RedisKeyBytesMax : limits.KeyBytesMax;
         var isAllowed = tree.ByteCount <= bytesMax || operation.WithoutConditions() is Operation.Replace
             || operation.WithoutConditions() is Operation.EditDocument { Root: DocumentStep.SetObject }
             || operation is Operation.UpdateSet { Add.Count: 0 } or Operation.UpdateMap { Update.Count: 0 } or Operation.ChangeRights

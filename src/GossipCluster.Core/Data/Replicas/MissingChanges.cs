@@ -15,16 +15,15 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     /// <summary>Returns what a peer lacks: as deltas if possible, otherwise as key states, otherwise a full transfer is needed.</summary>
     /// <param name="peer">The durable clock of the peer, plus the dots of earlier parts that are still on their way to it.</param>
     /// <param name="bytesMax">The size at which this part ends. The part may become twice as long, and one record longer.</param>
-    /// <param name="readsDifferences">True for a peer that can get a large key as a <see cref="KeyDifference"/>.</param>
     /// <param name="slicer">Pauses only while the chosen key states are encoded.</param>
     /// <remarks>The cost depends on the difference only.</remarks>
-    public async Sliced<SyncAnswer> Of(DotSet peer, int bytesMax, bool readsDifferences, Slicer slicer)
+    public async Sliced<SyncAnswer> Of(DotSet peer, int bytesMax, Slicer slicer)
     {
         peer = durable.Table.Resolve(peer);
         var missing = durable.Clock.ToSet().Except(peer);
         if (missing.IsEmpty) return SyncAnswer.Nothing;
         if (Log.Unlogged.ToSet().Overlaps(missing)) return SyncAnswer.Full;
-        var part = new Part(peer, missing, Log.NextMark()) { ReadsDifferences = readsDifferences };
+        var part = new Part(peer, missing, Log.NextMark());
         _runs.Start(bytesMax);
         AddCompactions(part);
         if (Build(part, bytesMax) is not { } isComplete) return SyncAnswer.Full;
@@ -106,7 +105,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     private bool TryAddState(Part part, Key key)
     {
         var tree = durable.TreeOf(key);
-        if (part.ReadsDifferences && tree.ByteCount >= durable.Options.LargeKeyBytes) AddDifference(part, key, tree);
+        if (tree.ByteCount >= durable.Options.LargeKeyBytes) AddDifference(part, key, tree);
         else if (durable.Options.Limits.IsHuge(tree)) return false;
         else AddState(part, key);
         return true;
@@ -154,8 +153,6 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
         public DotSet.Builder Covered { get; } = new();
 
         public KeyStates.Builder? States { get; set; }
-
-        public bool ReadsDifferences { get; init; }
 
         public List<KeyDifference> Differences { get; } = [];
     }

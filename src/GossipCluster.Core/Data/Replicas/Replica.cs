@@ -303,8 +303,7 @@ public sealed class Replica
     public SyncAnswer Missing(DotSet peer, int bytesMax) => Missing(peer, bytesMax, Slicer.Unlimited).GetResult();
 
     /// <inheritdoc cref="MissingChanges.Of"/>
-    internal Sliced<SyncAnswer> Missing(DotSet peer, int bytesMax, Slicer slicer, bool readsDifferences = true) =>
-        _missing.Of(peer, bytesMax, readsDifferences, slicer);
+    internal Sliced<SyncAnswer> Missing(DotSet peer, int bytesMax, Slicer slicer) => _missing.Of(peer, bytesMax, slicer);
 
     /// <inheritdoc cref="MissingChanges.StateOf"/>
     public Record? RepairOf(Key key, DotSet peer) => _missing.StateOf(key, peer);
@@ -327,5 +326,5 @@ public sealed class Replica
     public void Trim(DotSet knownToAll) => Log.Trim(Clock.Intersect(knownToAll));
 
     /// <inheritdoc cref="ReplicaSnapshots.Freeze"/>
-    public FrozenReplica Freeze(ulong transfer, bool dividesKeys = true) => Snapshots.Freeze(transfer, dividesKeys);
+    public FrozenReplica Freeze(ulong transfer) => Snapshots.Freeze(transfer);
 }

@@ -15,9 +15,8 @@ internal sealed class ReplicaSnapshots(
 
     /// <summary>Freezes the durable state for a peer that needs a full transfer. Copies neither keys nor items.</summary>
     /// <param name="transfer">A random number that identifies the transfer.</param>
-    /// <param name="dividesKeys">False for a peer that cannot put the pieces of a key together.</param>
-    public FrozenReplica Freeze(ulong transfer, bool dividesKeys) => new(
-        transfer, durable.Clock.ToSet(), durable.Table, durable.Keys.Freeze(), dividesKeys ? Pieces : KeyPieces.None, compactions.All());
+    public FrozenReplica Freeze(ulong transfer) =>
+        new(transfer, durable.Clock.ToSet(), durable.Table, durable.Keys.Freeze(), Pieces, compactions.All());
 
     /// <summary>For a backup: freezes the items that are visible now in some leaves of the hash tree.</summary>
     public async Sliced<FrozenReplica> FreezeVisible(ulong transfer, IReadOnlySet<int> leaves, Slicer slicer)
@@ -50,7 +49,7 @@ internal sealed class ReplicaSnapshots(
     public IEnumerable<Record?> InSlices(int bytesMax)
     {
         bytesMax = Math.Min(bytesMax, RecordBytesMax);
-        var frozen = Freeze(transfer: 1, dividesKeys: true);
+        var frozen = Freeze(transfer: 1);
         var log = LogState.Of(durable, bytesMax);
         var slicer = new Slicer(durable.Options.SliceBytes);
 

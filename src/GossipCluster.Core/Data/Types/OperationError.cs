@@ -47,7 +47,7 @@ public enum OperationProblem
     /// <summary>A decrement of a limit is greater than the whole stock, with the rights of unreachable nodes.</summary>
     SoldOut,
 
-    /// <summary>Some members could not read what the write would store. Only the node that the client writes to says so.</summary>
+    /// <summary>Some members could not read what the write would store. Only nodes of 0.5 say so.</summary>
     OlderNodes,
 
     /// <summary>The key does not meet a condition of <see cref="Operation.Conditional"/>.</summary>

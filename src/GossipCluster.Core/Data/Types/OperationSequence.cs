@@ -58,7 +58,7 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
     public async Sliced<OperationError?> Add(Operation operation, WriteContext context, KeyNotes? notes)
     {
         await ApplyStep();
-        var bytesMax = limits.RedisKeyBytesMaxIf(context.LacksLargeKeys);
+        var bytesMax = limits.RedisKeyBytesMax;
         var isTooLarge = _tree.ByteCount > bytesMax && !operation.OnlyRemoves && operation is not Operation.Delete;
         var error = OperationValidator.Check(DataType.Map, operation, limits)
             ?? (isTooLarge ? OperationError.KeyTooLarge(_tree.ByteCount, bytesMax, DataType.Map) : null)

@@ -15,9 +15,6 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     /// <summary>For limits: the terms on which this replica may use rights; null if it may not.</summary>
     internal Tenure? Tenure { get; init; }
 
-    /// <summary>True while a member cannot receive a key in pieces, an alias or a packed proposal.</summary>
-    internal bool LacksLargeKeys { get; init; }
-
     /// <summary>This node refuses writes with ids up to this time, so other nodes may have settled them.</summary>
     internal long RefusedUpTo { get; init; }
 

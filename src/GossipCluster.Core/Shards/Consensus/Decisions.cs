@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -44,13 +43,8 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     public override WriteReply? Refuse(WriteCommand command)
     {
-        if (command.Deciding == Deciding.Never) return null;
-        if (command.Type == DataType.Limit)
-            return new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type));
-
-        return command.Operation is Operation.OnDevices && _shard.View.HasMemberWithout(Capability.OfflineCopies)
-            ? new WriteReply.Refused(new(OperationProblem.OlderNodes, "Offline copies need version 0.5 on all nodes.", command.Type))
-            : null;
+        if (command.Deciding == Deciding.Never || command.Type != DataType.Limit) return null;
+        return new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type));
     }
 
     public override KeyRequest? Take(RequestParts requestParts, HostedReplica hosted, WriteCommand command)

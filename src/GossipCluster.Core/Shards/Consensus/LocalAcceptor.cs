@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
@@ -48,17 +47,16 @@ internal sealed class LocalAcceptor(ConsensusParts parts, HostedReplica hosted, 
         }
 
         if (parts.WhyNoAnswer(hosted, type) is { } reason) return reason;
-        if (from != _shard.Self && !HasMemoryFor(from, request)) return RefusalReason.Busy;
+        if (from != _shard.Self && !HasMemoryFor(request)) return RefusalReason.Busy;
         return hosted.Protocol.Ids.TryLearn(request.Ballot.Slot?.Records ?? []) ? null : RefusalReason.Busy;
     }
 
-    private bool HasMemoryFor(NodeName from, VoteRequest request) =>
-        !_shard.Memory.IsFull || request.Ballot.Slot is not { Records: var records } || VotesFromReserve(from)
+    private bool HasMemoryFor(VoteRequest request) =>
+        !_shard.Memory.IsFull || request.Ballot.Slot is not { Records: var records } || VotesFromReserve()
         || Removals.In(records, hosted.Replica.Table).Count == records.Count;
 
     /// <summary>A refused proposal would block all later ones. So the proposer keeps to a <see cref="GrowthLimit"/>.</summary>
-    private bool VotesFromReserve(NodeName proposer) => _shard.Rules.UsesReserve && !_shard.Memory.IsCritical
-        && _shard.View.Can(proposer, Capability.MemoryReports) && parts.Room.NeedsFull(hosted);
+    private bool VotesFromReserve() => _shard.Rules.UsesReserve && !_shard.Memory.IsCritical && parts.Room.NeedsFull(hosted);
 
     private void Defer(NodeName from, VoteRequest request)
     {

@@ -248,8 +248,7 @@ internal sealed class RunningDecision(
         _refusals[_asked!.Value] = reason;
         _asked = null;
         _submitted = null;
-        if (reason == RefusalReason.MemoryFull) RetryLater(MemoryRefusal(forOlderNode: RefusalReason.NotSynced));
-        else if (Origin is not null || reason == RefusalReason.Busy) RetryLater(reason);
+        if (Origin is not null || reason is RefusalReason.Busy or RefusalReason.MemoryFull) RetryLater(reason);
         else Route();
     }
 

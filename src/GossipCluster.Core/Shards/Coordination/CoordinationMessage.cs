@@ -68,7 +68,7 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
     /// <summary>The result of forwarded commands that have run.</summary>
     public sealed record RelayedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, IReadOnlyList<RedisReply> Replies) : CoordinationMessage(Call);
 
-    /// <summary>Replies in which every error is one for the client. Those of 0.4 use <see cref="RoomAsText"/> instead.</summary>
+    /// <summary>Replies in which every error is one for the client, and none is <see cref="RoomAsText"/>.</summary>
     public sealed record TypedReplies(RelayedReplies Answer) : CoordinationMessage(Answer.Call);
 
     /// <summary>A forwarded transaction has changed nothing, because one of its replies needs so many bytes.</summary>

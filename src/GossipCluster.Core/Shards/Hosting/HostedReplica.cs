@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Paxos;
@@ -152,8 +151,6 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     IEnumerable<NodeName> IReplicaHost.FindDeparted() => _shard.FindDeparted();
 
     bool IReplicaHost.IsLongAway(NodeName node) => _shard.IsLongAway(node);
-
-    bool IReplicaHost.Can(NodeName peer, Capability capability) => _shard.View.Can(peer, capability);
 
     bool IReplicaHost.RefusesHints() => _hintRoom.Refuses(this);
 

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Coordination;
 
 namespace GossipCluster.Core.Shards.Hosting;
@@ -84,8 +83,7 @@ internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) :
         foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol.IsPrimary))
         {
             var peers = hosted.Protocol.Role.LocalPrimaries.Where(shard.Reaches);
-            foreach (var peer in peers.Where(peer => shard.View.Can(peer, Capability.MemoryReports)))
-                shard.Effects.Send(peer, hosted.Address, notice);
+            foreach (var peer in peers) shard.Effects.Send(peer, hosted.Address, notice);
         }
     }
 

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Rounds;
@@ -91,22 +90,7 @@ internal sealed class ShardContext(
 
     public InputClock Clock { get; } = new();
 
-    public ShardView View
-    {
-        get;
-        set
-        {
-            field = value;
-            LacksLargeKeys = value.HasMemberWithout(Capability.LargeKeys);
-            LacksPastPrimaries = value.HasMemberWithout(Capability.PastPrimaries);
-        }
-    } = new UnknownCluster(self);
-
-    /// <summary>True while a member lacks <see cref="Capability.LargeKeys"/>.</summary>
-    public bool LacksLargeKeys { get; private set; }
-
-    /// <summary>True while a member lacks <see cref="Capability.PastPrimaries"/>.</summary>
-    public bool LacksPastPrimaries { get; private set; }
+    public ShardView View { get; set; } = new UnknownCluster(self);
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
     public ReplicaId? Identity { get; set; }
@@ -148,7 +132,6 @@ internal sealed class ShardContext(
         {
             Now = now,
             StageOldShare = Rules.StageOldShare,
-            LacksLargeKeys = LacksLargeKeys,
             RefusedUpTo = RefusedUpToAt(now),
         };
     }

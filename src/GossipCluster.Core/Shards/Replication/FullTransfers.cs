@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 
@@ -75,7 +74,7 @@ internal sealed class FullTransfers(
         // transfer, not to several.
         if (!_outgoing.TryGetValue(from, out var frozen) || (request.Transfer == 0 && !frozen.Clock.Equals(replica.Clock)))
         {
-            frozen = replica.Freeze(random(), dividesKeys: host.Can(from, Capability.LargeKeys));
+            frozen = replica.Freeze(random());
             _outgoing[from] = frozen;
         }
 

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Rounds;
@@ -27,9 +26,6 @@ internal interface IReplicaHost : IRoundHost
 
     /// <summary>True if nobody waits for a node any more before expired data is deleted.</summary>
     bool IsLongAway(NodeName node);
-
-    /// <summary>True if a peer has reported this capability.</summary>
-    bool Can(NodeName peer, Capability capability);
 
     /// <summary>True if the replica is a fallback and its node has no room for more hints.</summary>
     bool RefusesHints();

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Core.Shards.Replication;
@@ -75,8 +74,7 @@ internal sealed class PairwiseSync(
     public void Answer(NodeName from, PeerMessage.SyncRequest request)
     {
         var stamp = commit.Stamp;
-        var readsDifferences = host.Can(from, Capability.LargeKeys);
-        commit.Then(replica.Missing(request.Stamp.Clock, options.PartBytesMax, commit.StartSlices(), readsDifferences), Send);
+        commit.Then(replica.Missing(request.Stamp.Clock, options.PartBytesMax, commit.StartSlices()), Send);
 
         void Send(SyncAnswer missing) => host.Send(from, missing.Need == SyncNeed.FullTransfer
             ? new PeerMessage.TransferNeeded(stamp)

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
@@ -160,8 +159,6 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         _ => TimeUse.Peers,
     };
 
-    private bool OriginHasLargeKeys => Origin is not null && Shard.View.Can(Origin.Node, Capability.LargeKeys);
-
     public static TimeSpan AtLeastTimeoutMin(TimeSpan left) => left < TimeoutMin ? TimeoutMin : left;
 
     public abstract void Advance(in WriteInput input);
@@ -177,7 +174,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
         _extension += by;
         Extended(by);
-        if (OriginHasLargeKeys) Reply(new CoordinationMessage.Extended(Origin!.Call, EndsAt - Shard.Now + AnswerTime));
+        if (Origin is not null) Reply(new CoordinationMessage.Extended(Origin.Call, EndsAt - Shard.Now + AnswerTime));
     }
 
     /// <summary>Lets the request go on after the current step. With a reason, another node must coordinate it.</summary>
@@ -237,8 +234,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         var refusal = new WriteReply.Refused(error);
         End(refusal);
         if (Origin is null) Reply(refusal);
-        else if (error.RoomNeeded is { } bytes && OriginHasLargeKeys) Reply(new CoordinationMessage.RoomRefusal(Origin.Call, bytes));
-        else Reply(new CoordinationMessage.RelayedRefusal(Origin.Call, RoomAsText.Write(error)));
+        else if (error.RoomNeeded is { } bytes) Reply(new CoordinationMessage.RoomRefusal(Origin.Call, bytes));
+        else Reply(new CoordinationMessage.RelayedRefusal(Origin.Call, error));
     }
 
     /// <summary>This node is the coordinator. Called again after each wait for an admission.</summary>
@@ -320,8 +317,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     protected void RelayReplies(WriteOutcome outcome, DotSet clock)
     {
         var answer = new CoordinationMessage.RelayedReplies(Origin!.Call, outcome, clock, Replies!);
-        if (OriginHasLargeKeys) Reply(new CoordinationMessage.TypedReplies(answer));
-        else Reply(answer with { Replies = RoomAsText.Write(answer.Replies) });
+        Reply(new CoordinationMessage.TypedReplies(answer));
     }
 
     /// <summary>Takes another number and Command. Answers to the earlier number then count for nothing.</summary>
@@ -336,10 +332,6 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>Adds to the outcome that the key had no room for the id.</summary>
     protected static WriteOutcome WithDroppedId(WriteOutcome outcome) =>
         outcome is WriteOutcome.Written written ? written with { IsIdDropped = true } : outcome;
-
-    /// <summary><see cref="RefusalReason.MemoryFull"/>, unless an older node waits for the reason.</summary>
-    protected RefusalReason MemoryRefusal(RefusalReason forOlderNode) =>
-        Origin is null || Shard.View.Can(Origin.Node, Capability.MemoryReports) ? RefusalReason.MemoryFull : forOlderNode;
 
     protected void End(object outcome)
     {

@@ -221,7 +221,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         : Shard.View.HasLeft ? RefusalReason.NotAPrimary
         : !Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? TimeSpan.MaxValue) ? RefusalReason.Late
         : Parts.HintRoom.Refuses(Hosted) ? RefusalReason.HintsFull
-        : LacksMemory ? MemoryRefusal(forOlderNode: RefusalReason.Busy)
+        : LacksMemory ? RefusalReason.MemoryFull
         : null;
 
     private bool LacksMemory =>

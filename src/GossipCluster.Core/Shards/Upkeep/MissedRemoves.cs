@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -74,7 +73,7 @@ internal sealed class MissedRemoves(ShardContext shard, HostedReplicas replicas)
     {
         var watermarks = hosted.Protocol.Watermarks;
         var ahead = new List<NodeName>();
-        foreach (var peer in watermarks.OtherPrimaries.Where(peer => shard.Reaches(peer) && shard.View.Can(peer, Capability.MemoryReports)))
+        foreach (var peer in watermarks.OtherPrimaries.Where(shard.Reaches))
         {
             if (_clocksAtLastCheck.TryGetValue((hosted, peer), out var before) && !hosted.HasAll(before)) ahead.Add(peer);
             _clocksAtLastCheck[(hosted, peer)] = watermarks.KnownTo(peer);

@@ -154,8 +154,7 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
         var ring = replica.Ring;
         _hosted.Protocol.Commit.WhenDurable(() =>
         {
-            var state = replica.ReadableBy(from, _hosted.Replica.Durable.Voters);
-            var reply = new VotersReply(request.Call, state, ring, RecordOf(request.Wanted, owed))
+            var reply = new VotersReply(request.Call, _hosted.Replica.Durable.Voters, ring, RecordOf(request.Wanted, owed))
             {
                 IsRecovered = owed is not null,
                 HasHandover = hasHandover,

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -124,14 +123,11 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     /// <summary>Joins groups with the own ones. A full disk learns nothing, so it promises nothing.</summary>
     public void Learn(IEnumerable<VoterGroup> groups)
     {
-        if (shard.DiskTakesWrites) Stage(WithRing(State.Join(groups)));
+        if (shard.DiskTakesWrites) Stage(State.Join(groups).See(this, rules));
     }
 
     /// <summary>Records the primaries of the present ring, and keeps those of the last one as past primaries.</summary>
-    public void NoteRing() => Stage(WithRing(State));
-
-    /// <summary>What a node can read of a state.</summary>
-    public VoterState ReadableBy(NodeName node, VoterState state) => ReadsPast(node) ? state : state.WithoutPrimaries();
+    public void NoteRing() => Stage(State.See(this, rules));
 
     /// <summary>Takes an id if this node should vote. Gives it up once there are successors, so that handoff can end.</summary>
     public void UpdateDisk()
@@ -160,7 +156,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     public void Send(NodeName to, VotersRequest request)
     {
         backlogs.NoteQuestion(to);
-        shard.Send(to, hosted.Address, request with { State = ReadableBy(to, request.State), Readiness = OwnReadiness });
+        shard.Send(to, hosted.Address, request with { Readiness = OwnReadiness });
     }
 
     /// <summary>Sends the own state to nodes, which answer with theirs.</summary>
@@ -168,16 +164,6 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     {
         foreach (var node in nodes.Distinct().Where(shard.Reachable.Contains)) Send(node, new VotersRequest(Call: 0, State));
     }
-
-    /// <summary>A voter of release 0.4 could not compute the <see cref="GroupView.QuorumId"/> of past primaries.</summary>
-    private VoterState WithRing(VoterState state)
-    {
-        var voters = state.Groups.SelectMany(group => group.Configuration.Names);
-        var hasOldNode = shard.LacksPastPrimaries || voters.Any(node => IsRemoved(node) && !ReadsPast(node));
-        return hasOldNode ? state.WithoutPrimaries() : state.See(this, rules);
-    }
-
-    private bool ReadsPast(NodeName node) => node == shard.Self || shard.View.Can(node, Capability.PastPrimaries);
 
     private void Stage(VoterState next)
     {

@@ -43,7 +43,7 @@ internal static class ClusterEndpoints
             state.Nodes.Where(node => node.Standing == standing).Select(node => Describe(node, state.Self, TagOf(node)));
 
         string? TagOf(NodeState node) =>
-            relay is not null && NodeTag.IsKnownTo(node) ? NodeTag.Of(cluster.Id, node.Member.Name.Text) : null;
+            relay is not null && node.Facts is not null ? NodeTag.Of(cluster.Id, node.Member.Name.Text) : null;
     }
 
     /// <summary>Show the ring</summary>

@@ -69,7 +69,6 @@ internal sealed class NamedNodeMiddleware(
             return Refusal.Again("member-unreachable", $"{name} has left the ring, and {state.Self} does not reach it.");
         if (MemberUrl.Of(node.Facts?.Http, node.Facts?.Remote.ToString()) is not { } address)
             return Refusal.Again("member-unreachable", $"{state.Self} does not know the HTTP address of {name}.");
-        if (!NodeTag.IsKnownTo(node)) return new Refusal(409, "older-nodes", $"{name} is older than 0.5. Ask it at {address}.");
 
         return await relay.ForwardAsync(http, address, node.IsReachable, isLimited: !caller.May(Access.Admin));
     }

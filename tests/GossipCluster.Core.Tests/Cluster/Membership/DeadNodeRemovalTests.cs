@@ -46,18 +46,6 @@ public sealed class DeadNodeRemovalTests
     }
 
     [Fact]
-    public void One_node_that_knows_the_memory_holds_back_a_majority_of_older_ones()
-    {
-        _world.PartitionBytes = 600;
-        foreach (var older in _world.Nodes.Take(3)) older.IgnoresMemory = true;
-        Last.Kill();
-
-        _world.Pass(Enough);
-
-        Assert.Equal(0, _world.Removals);
-    }
-
-    [Fact]
     public void A_removal_waits_for_the_first_memory_report_of_each_running_member()
     {
         _world.Nodes[1].IsUnmeasured = true;

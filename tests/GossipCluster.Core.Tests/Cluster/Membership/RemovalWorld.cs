@@ -134,10 +134,9 @@ internal sealed class RemovalWorld
         return held.Exists(partition => !before.IsPrimary(node.Name, partition, Copies)) && 500 + (held.Count * PartitionBytes) > 7_000;
     }
 
-    private Dictionary<NodeName, MemoryReport> MemoryFor(Node node) => PartitionBytes == 0 || node.IgnoresMemory
+    private Dictionary<NodeName, MemoryReport> MemoryFor(Node node) => PartitionBytes == 0
         ? []
-        : MemoryEstimatorTests.ReportsOf(node.Ring, (_, _) => PartitionBytes, Copies)
-            .Where(report => !Nodes.Any(peer => peer.Name == report.Key && peer.IgnoresMemory)).ToDictionary();
+        : MemoryEstimatorTests.ReportsOf(node.Ring, (_, _) => PartitionBytes, Copies);
 
     private List<Node> RegionOf(Node judge) =>
         [.. Nodes.Where(node => node.Member.Region == judge.Member.Region && judge.Ring.Contains(node.Name))];
@@ -258,9 +257,6 @@ internal sealed class RemovalWorld
         public DeadNodeRemoval? Removal { get; set; }
 
         public bool IsRunning => Removal is not null;
-
-        /// <summary>True for a version that removes dead members, but has no memory reports.</summary>
-        public bool IgnoresMemory { get; set; }
 
         public bool IsUnmeasured { get; set; }
 

@@ -98,17 +98,15 @@ public sealed class KeyPiecesTests
     }
 
     [Fact]
-    public void A_difference_is_refused_by_a_peer_that_has_lost_its_basis_and_not_sent_to_an_older_one()
+    public void A_difference_is_refused_by_a_peer_that_has_lost_its_basis()
     {
         var source = Filled("RPUSH @");
         var basis = source.Clock;
         for (var i = 0; i < 20; i++) source.Run($"RPUSH {NameOf(i)}");
 
         var difference = Assert.Single(source.Missing(basis, 1000).Records);
-        var forOlderPeer = source.Missing(basis, 1000, Slicer.Unlimited, readsDifferences: false).GetResult();
 
         Assert.False(New(1, Small).Stage(difference, out _));
-        Assert.Equal(SyncNeed.FullTransfer, forOlderPeer.Need);
     }
 
     [Fact]
@@ -157,16 +155,6 @@ public sealed class KeyPiecesTests
 
         Assert.All(snapshot, record => Assert.InRange(record.Bytes.Length, 1, RecordBytesMax));
         AssertEqual(source, restarted);
-    }
-
-    [Fact]
-    public void An_older_peer_gets_whole_keys_in_the_first_form()
-    {
-        var frozen = Filled("RPUSH @").Freeze(transfer: 1, dividesKeys: false);
-
-        var chunk = frozen.Chunk(0, 1000, out var next);
-
-        Assert.Equal((1, 1, 1), (chunk.Bytes.Span[0], next, frozen.PlaceCount));
     }
 
     [Fact]

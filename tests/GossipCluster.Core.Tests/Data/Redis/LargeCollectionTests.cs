@@ -64,15 +64,13 @@ public sealed class LargeCollectionTests
         Assert.InRange(drafts.LastWork, 1, 4000);
     }
 
-    [Theory]
-    [InlineData(false, "1001")]
-    [InlineData(true, "ERR")]
-    public void A_key_outgrows_a_message_only_when_all_members_can_receive_pieces(bool lacksLargeKeys, string reply)
+    [Fact]
+    public void A_key_can_outgrow_a_message()
     {
         var replica = Filled("RPUSH", 1000, valueBytes: 100, new ReplicaOptions { Limits = new() { KeyBytesMax = 50_000 } });
-        var context = RedisKey.ContextOf(0) with { LacksLargeKeys = lacksLargeKeys };
+        var context = RedisKey.ContextOf(0);
 
-        Assert.Equal(reply, RedisKey.Text(replica.Stage(DataType.Map, RedisKey.Key, RedisKey.Parse("RPUSH more"), context)));
+        Assert.Equal("1001", RedisKey.Text(replica.Stage(DataType.Map, RedisKey.Key, RedisKey.Parse("RPUSH more"), context)));
     }
 
     [Fact]

@@ -71,7 +71,8 @@ public sealed class LargeChangeTests
         foreach (var replica in (Replica[])[_sliced, _atOnce]) TestReplicas.Sync(replica, peer);
         peer.Write(DataType.Set, Large, new Operation.UpdateSet(Names(2_900, 500), Names(0, 1_000)));
         Write(DataType.Set, new Operation.UpdateSet(Names(900, 200), Names(2_000, 1_000)), Now);
-        var frozen = peer.Freeze(1, dividesKeys: false);
+        var frozen = new FrozenReplica(
+            transfer: 1, peer.Clock, peer.Table, peer.Durable.Keys.Freeze(), new KeyPieces(long.MaxValue, long.MaxValue), []);
 
         IReadOnlyList<Record> records = isTransfer
             ? [Run(peer, slicer => frozen.Chunk(0, 1, slicer)).Chunk, frozen.End()]

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Replication;
 
@@ -46,8 +45,6 @@ internal sealed class TestHost : IReplicaHost
     public IEnumerable<NodeName> FindDeparted() => [];
 
     public bool IsLongAway(NodeName node) => false;
-
-    public bool Can(NodeName peer, Capability capability) => true;
 
     public bool RefusesHints() => AreHintsFull;
 

@@ -11,24 +11,16 @@ public sealed class DeviceRegionsSpec : ClusterTest
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     [Fact]
-    public async Task Once_all_nodes_are_capable_a_change_counts_once_through_either_region()
+    public async Task A_change_counts_once_through_either_region()
     {
         TakesLong();
-        Dictionary<string, string> asOld =
-            new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "offline-copies" };
         var cluster = await StartCompleteAsync(2, new ClusterPlan
         {
             IsPatient = true,
             Extra = ["--partitions", "4"],
             ExtraOf = name => ["--region", name == "n1" ? "eu" : "us"],
-            EnvironmentOf = name => name == "n2" ? asOld : [],
         });
         await cluster[0].Client.CreateAtomicTypeAsync("shops", "document", Cancel);
-        await AnswersAsync(cluster[0], Register, "409 older-nodes");
-
-        await cluster[1].KillAsync();
-        asOld.Clear();
-        await cluster[1].RestartAsync();
         var registered = JsonElement.Parse(await AnswersAsync(cluster[1], Register, "\"mark\""));
         var upload = $$$$"""
             {"version":1,"device":"till","mark":"{{{{registered.GetProperty("mark")}}}}","epoch":0,"ranges":[{"prefix":"","tags":[]}],

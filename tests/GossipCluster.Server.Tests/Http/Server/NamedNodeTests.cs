@@ -83,9 +83,6 @@ public sealed class NamedNodeTests : IAsyncDisposable
         await AssertRefusedAsync("d", 503, "d has left the ring");
         _cluster.Facts = facts => At(facts, new Uri($"http://{notListening.LocalEndPoint}"));
         await AssertRefusedAsync("b", 503, "accepts no connection from a");
-        _cluster.Facts = facts => At(facts, b.Address) with { Version = "0.4.0" };
-        await AssertRefusedAsync("b", 409, "older than 0.5");
-        Assert.DoesNotContain("\"tag\"", (await a.GetAsync("/cluster/members")).Body, StringComparison.Ordinal);
 
         async Task AssertRefusedAsync(string name, int status, string reason)
         {
