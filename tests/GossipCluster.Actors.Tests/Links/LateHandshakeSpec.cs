@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Net.Sockets;
 using System.Text;
 using Akka.Actor;
@@ -44,6 +43,17 @@ public sealed class LateHandshakeSpec : IAsyncDisposable
 
         _a.Ask(_b);
         await EventuallyAsync("b answers a again", () => _a.AnswersAsync(_b));
+    }
+
+    [Fact]
+    public async Task An_open_link_ends_once_its_process_is_known_to_be_too_old()
+    {
+        _a.Show(_b);
+        await EventuallyAsync("both reachable", () => _a.Reaches("b") && _b.Reaches("a"));
+
+        _a.ShowAsOld(_b);
+
+        await EventuallyAsync("a refuses b", () => _a.Said.Contains("old b") && !_a.Reaches("b"));
     }
 
     public async ValueTask DisposeAsync()
@@ -163,13 +173,21 @@ public sealed class LateHandshakeSpec : IAsyncDisposable
         }
 
         /// <summary>Lets only this node connect to the other one, so that there is one connection.</summary>
-        public void Show(Node other) => _links.Tell(new ViewChanged(new ClusterView(
-            _name, Ring.Of([]), ImmutableDictionary<NodeName, PeerFacts>.Empty.Add(other._name, new PeerFacts(1, other.Address, "http://127.0.0.1:1", "1.0.0")))));
+        public void Show(Node other) => _links.Tell(new ViewChanged(ViewWith(other)));
+
+        public void ShowAsOld(Node other) =>
+            _links.Tell(new ViewChanged(ViewWith(other) with { OldProcesses = [KeyValuePair.Create(other._name, 1L)] }));
+
+        private ClusterView ViewWith(Node other) =>
+            new(_name, Ring.Of([]), [KeyValuePair.Create(other._name, new PeerFacts(1, other.Address, "http://127.0.0.1:1", "1.0.0"))]);
     }
 
     private sealed class Listener : ReceiveActor
     {
-        public Listener(ConcurrentQueue<string> said) =>
+        public Listener(ConcurrentQueue<string> said)
+        {
             Receive<LinkProtocol.ReachabilityChanged>(changed => said.Enqueue($"{changed.Node}{(changed.IsReachable ? '+' : '-')}"));
+            Receive<LinkProtocol.OldMember>(old => said.Enqueue($"old {old.Node}"));
+        }
     }
 }
