@@ -9,9 +9,8 @@ internal sealed class CheckReport(IEnumerable<Promise> promises)
     private readonly Lock _adding = new();
     private int _runs;
 
-    /// <summary>The promises that apply to fewer than one of ten runs, or are effective in fewer than nine of ten of those.</summary>
-    public IEnumerable<Promise> Weak =>
-        _rows.Where(row => 10 * row.Runs < _runs || 10 * row.Effective < 9 * row.Runs).Select(row => row.Promise);
+    /// <summary>The promises that apply to fewer than one of ten runs, or have too many excuses.</summary>
+    public IEnumerable<Promise> Weak => _rows.Where(row => 10 * row.Runs < _runs || row.HasTooManyExcuses).Select(row => row.Promise);
 
     public void Add(SimPlan plan, CheckCounts run)
     {
@@ -45,5 +44,8 @@ internal sealed class CheckReport(IEnumerable<Promise> promises)
         public long Runs { get; set; }
 
         public long Effective { get; set; }
+
+        public bool HasTooManyExcuses =>
+            Promise.ExcusedShareMax is { } shareMax ? Excused > shareMax * (Checked + Excused) : 10 * Effective < 9 * Runs;
     }
 }

@@ -67,6 +67,9 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
 
     public override string ToString() => Name;
 
+    /// <summary>For a promise that whole runs cannot check: the greatest share of all its cases that may be excused.</summary>
+    public double? ExcusedShareMax { get; init; }
+
     private static bool Always(SimPlan plan) => true;
 
     private static bool IfItOccurs(SimPlan plan) => false;

@@ -8,7 +8,7 @@ public sealed class DecidingTests
     /// <summary>For each mutant without a story, a seed that detects it.</summary>
     private static readonly Dictionary<DecidingMutant, int> KnownSeeds = new()
     {
-        [DecidingMutant.NoCatchUp] = 40,
+        [DecidingMutant.NoCatchUp] = 46,
         [DecidingMutant.PromiseIgnored] = 396,
     };
 
@@ -22,7 +22,8 @@ public sealed class DecidingTests
 
     [Fact]
     public void Decisions_are_linearizable_through_all_faults() => Seeds.Run(
-        countDefault: 150, [Workload.Kept, Promise.Converges], (seed, trace) => new DecidingRun(seed, KeyClients.Of, trace: trace));
+        countDefault: 150, [Workload.Kept, Workload.SeesPlainWrites, Promise.Converges],
+        (seed, trace) => new DecidingRun(seed, KeyClients.Of, trace: trace));
 
     [Fact]
     public void Decisions_and_sales_go_on_beside_one_bad_node() =>

@@ -13,6 +13,10 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
 {
     public static readonly Promise Kept = new("decisions are linearizable", _ => true);
 
+    /// <summary>An acknowledged plain write is excused unless <see cref="Call.IsOnVoters"/> holds.</summary>
+    /// <remarks>The first 150 seeds excuse 32 %. The rest of the bound is for changes of the code, which give other runs.</remarks>
+    public static readonly Promise SeesPlainWrites = new("decisions see acknowledged plain writes", _ => false) { ExcusedShareMax = .38 };
+
     /// <summary>The most by which two clocks differ in runs with a lease.</summary>
     public static readonly TimeSpan SkewMax = TimeSpan.FromMilliseconds(150);
 
@@ -63,6 +67,7 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
     /// <summary>A member that a decision has seen, or that the voters have acknowledged, stays until one decision removes it.</summary>
     private static IEnumerable<string> OfSet(Simulation world, List<Call> calls)
     {
+        CountPlainWrites(world, calls);
         var answered = calls.FindAll(call => call is { Decides: true, IsAnswered: true });
         foreach (var add in calls.Where(call => !call.Decides))
         {
@@ -81,12 +86,21 @@ internal sealed record Workload(string Key, string Read, string[] Writes, Func<S
 
     private static IEnumerable<string> OfQueue(Simulation world, List<Call> calls)
     {
+        CountPlainWrites(world, calls);
         var pops = calls.FindAll(call => Has(call, "LPOP"));
         string[] known = [.. pops.SelectMany(pop => pop.Seen.Take(1)), .. calls[^1].Seen];
         var missing = calls.Count(push => push is { Decides: false, IsOnVoters: true } && !known.Contains(push.Value));
 
         if (known.Distinct().Count() < known.Length) yield return "an element is popped twice";
         if (missing > pops.Count(pop => !pop.IsAnswered)) yield return "an element is lost";
+    }
+
+    private static void CountPlainWrites(Simulation world, List<Call> calls)
+    {
+        foreach (var write in calls.Where(call => call is { Decides: false, IsAnswered: true }))
+        {
+            if (!world.Checks.Excuses(SeesPlainWrites, !write.IsOnVoters)) world.Checks.Count(SeesPlainWrites, 1);
+        }
     }
 
     /// <summary>A plain increment is missing only if all its copies were on a lost disk.</summary>
