@@ -38,6 +38,17 @@ internal sealed record Configuration(long Number, long Id, ImmutableArray<Voter>
     /// <summary>Equal numbers have different ids only if voters were removed by force and went on voting.</summary>
     public (long Number, long Id) Rank => (Number, Id);
 
+    /// <summary>What the founders have chosen for an n_val; null if nothing.</summary>
+    public FirstConfiguration? FirstOf(int n) => Founded.FirstOrDefault(first => first.N == n);
+
+    /// <summary>The <see cref="Founded"/> of a successor: all earlier choices, and a proposal for each n_val that has none.</summary>
+    public ImmutableArray<FirstConfiguration> FoundedInSuccessor(
+        IEnumerable<int> nVals, Func<int, FirstConfiguration?> proposalFor, ReconfigurationRules rules)
+    {
+        var proposals = nVals.Where(n => FirstOf(n) is null).Select(proposalFor);
+        return [.. rules.PassedOn(Founded), .. proposals.OfType<FirstConfiguration>()];
+    }
+
     /// <summary>The disk with which a node may vote; 0 if it may not.</summary>
     public ulong DiskOf(NodeName node)
     {

@@ -27,7 +27,9 @@ internal sealed class Reconfiguration(
     public bool HasWonRound => Counted.Count() >= NeededCount && !(State.Phase == ReconfigurationPhase.Preparing && _view.AwaitsPastWrites);
 
     private int NeededCount =>
-        State.Phase == ReconfigurationPhase.HandingOver ? (_view.Primaries.Length / 2) + 1 : State.Members?.Length ?? State.Old.Majority;
+        State.Phase == ReconfigurationPhase.HandingOver ? (_view.Primaries.Length / 2) + 1
+        : State.Members is { } members ? rules.NeededOf(members)
+        : State.Old.Majority;
 
     private IEnumerable<VotersReply> Counted => State.Replies.Where(each => Counts(each.From, each.Reply)).Select(each => each.Reply);
 

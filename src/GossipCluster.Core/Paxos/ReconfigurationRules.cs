@@ -10,6 +10,12 @@ internal class ReconfigurationRules
     /// <summary>A node votes only with the disk that its configuration names. An empty disk is a new voter.</summary>
     public virtual bool HasPlace(ulong listedDisk, ulong disk) => disk != 0 && listedDisk == disk;
 
+    /// <summary>Without a majority of old voters, each member must agree. Any one may be the last that knows a configuration.</summary>
+    public virtual int NeededOf(NodeName[] members) => members.Length;
+
+    /// <summary>The founders remember each first configuration, so that they never choose a second one.</summary>
+    public virtual ImmutableArray<FirstConfiguration> PassedOn(ImmutableArray<FirstConfiguration> founded) => founded;
+
     /// <summary>A new primary replaces a voter only after it has reported its disk.</summary>
     public virtual bool MayBecomeVoter(bool hasReportedDisk) => hasReportedDisk;
 

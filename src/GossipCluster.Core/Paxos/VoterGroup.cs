@@ -81,6 +81,17 @@ internal sealed record VoterGroup(string Subject, Configuration Configuration, T
         return seen.SequenceEqual(SeenPrimaries) ? group : group with { SeenPrimaries = seen };
     }
 
+    /// <inheritdoc cref="VoterState.RequireFollows"/>
+    public void RequireFollows(VoterGroup earlier)
+    {
+        var order = Configuration.Rank.CompareTo(earlier.Configuration.Rank);
+        Invariant.Require(order >= 0, "a replica never returns to an older configuration");
+        if (order > 0) return;
+
+        Invariant.Require(!IsAbove(earlier.Promise, Promise), "a promise holds until the next configuration");
+        Invariant.Require(!IsAbove(earlier.Accepted?.Term, Accepted?.Term), "only a later term replaces an accepted successor");
+    }
+
     private VoterGroup WithPast(ImmutableArray<PastPrimaries> added)
     {
         var all = Past;

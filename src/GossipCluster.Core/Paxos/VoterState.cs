@@ -51,6 +51,14 @@ internal sealed record VoterState(ulong Disk, ImmutableArray<VoterGroup> Groups)
         return state;
     }
 
+    /// <summary>Asserts that a replica takes back nothing if it stores this state in place of an earlier one.</summary>
+    public void RequireFollows(VoterState earlier)
+    {
+        Invariant.Require(Disk == earlier.Disk || Disk == 0 || earlier.Disk == 0, "a disk keeps its id until it retires");
+        Invariant.Require(Groups.Length >= earlier.Groups.Length, "a group that has forked stays");
+        foreach (var (group, before) in Groups.Zip(earlier.Groups)) group.RequireFollows(before);
+    }
+
     public Record ToRecord()
     {
         var writer = new WireWriter(128);

@@ -9,6 +9,7 @@ public sealed class SearchTests
     private static readonly Bounds Failover = new() { Terms = "B", Batches = "AB", FaultsMax = 1 };
     private static readonly Bounds EarlyDrafts = new() { Terms = "A", Batches = "A", HasPlainWrite = true, FaultsMax = 1 };
     private static readonly Bounds TwoAttempts = new() { Attempts = "BD", FaultsMax = 1 };
+    private static readonly Bounds Founding = new() { IsNew = true, Attempts = "AC", LostDisk = "AB", KeepsRing = true };
 
     private static readonly Dictionary<string, Bounds> Small = new(StringComparer.Ordinal)
     {
@@ -16,6 +17,9 @@ public sealed class SearchTests
         ["early drafts"] = EarlyDrafts,
         ["two attempts"] = TwoAttempts,
         ["a decision in an old ring"] = new() { Batches = "A", Attempts = "B", Lagging = "A" },
+        ["a lost disk"] = new() { Batches = "AA", Attempts = "C", LostDisk = "ABC", KeepsRing = true },
+        ["a founding with a lost disk"] = Founding with { Terms = "A", Batches = "A" },
+        ["a new n_val"] = new() { Attempts = "AB", HasNewNVal = true, LostDisk = "ABC", KeepsRing = true },
     };
 
     private static readonly Dictionary<string, Bounds> Large = new(StringComparer.Ordinal)
@@ -23,6 +27,9 @@ public sealed class SearchTests
         ["a failover with a plain write"] = new() { Terms = "B", Batches = "AB", HasPlainWrite = true },
         ["a decision and two attempts"] = new() { Batches = "A", Attempts = "BD" },
         ["a failover and a reconfiguration"] = new() { Terms = "B", Batches = "AB", Attempts = "B" },
+        ["a failover with a lost disk"] = new() { Terms = "C", Batches = "AC", Attempts = "C", LostDisk = "AB", KeepsRing = true },
+        ["a new ring with a lost disk"] = new() { Batches = "A", Attempts = "B", LostDisk = "ABC" },
+        ["a founding with a lost disk and a fault"] = Founding with { FaultsMax = 1 },
     };
 
     private static readonly Dictionary<PaxosMutant, Bounds> BoundsOfMutants = new()
@@ -41,6 +48,9 @@ public sealed class SearchTests
         [PaxosMutant.HandoverWithoutSlot] = new() { Batches = "A", Attempts = "B" },
         [PaxosMutant.TwoSuccessors] = TwoAttempts,
         [PaxosMutant.SealedVoterVotes] = new() { Terms = "A", Batches = "A", Attempts = "B" },
+        [PaxosMutant.EmptyDiskVotes] = new() { Terms = "C", Batches = "AC", LostDisk = "B" },
+        [PaxosMutant.FoundedByMajority] = Founding,
+        [PaxosMutant.FirstConfigurationForgotten] = new() { Attempts = "AAA", HasNewNVal = true },
     };
 
     public static TheoryData<string> SmallNames => [.. Small.Keys];

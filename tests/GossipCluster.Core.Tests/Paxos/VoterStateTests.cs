@@ -28,6 +28,23 @@ public sealed class VoterStateTests
     }
 
     [Fact]
+    public void A_state_that_takes_something_back_breaks_an_invariant()
+    {
+        var group = Example.Groups[0];
+        VoterState[] broken =
+        [
+            Example with { Disk = 6 },
+            Example with { Groups = [] },
+            Example with { Groups = [group with { Configuration = Configuration.None }] },
+            Example with { Groups = [group with { Promise = null }] },
+            Example with { Groups = [group with { Accepted = null }] },
+        ];
+
+        Example.RequireFollows(VoterState.None);
+        Assert.All(broken, state => Assert.Throws<BrokenInvariantException>(() => state.RequireFollows(Example)));
+    }
+
+    [Fact]
     public void Only_a_state_with_primaries_has_the_version_3()
     {
         var past = new PastPrimaries([NodeName.Of("b")], LastNumber: 1);

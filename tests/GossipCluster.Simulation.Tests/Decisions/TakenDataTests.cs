@@ -30,6 +30,7 @@ public sealed class TakenDataTests
     {
         var s = new Story(change: Story.TwoRegions);
         s.Run(s.A, fill);
+        s.World.AdvanceUntil(() => s.B.ReplicaOf(0).KeyCount > 0);
         var cut = s.World.Net.Hold(message => s.World.RegionOf(message.From) != s.World.RegionOf(message.To));
 
         var taken = s.Run(s.B, take, take.Contains(';', StringComparison.Ordinal) ? Deciding.Never : Deciding.IfPossible, Everywhere);

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -29,6 +30,42 @@ public sealed class VoterRecoveryTests
 
         Assert.True(world.AdvanceUntil(() => ConfigurationAt(restarted).Number > before, TimeSpan.FromSeconds(3)));
         Assert.Equal(loser.ReplicaOf(0).Voters.Disk, ConfigurationAt(restarted).DiskOf(loser.Name));
+    }
+
+    [Fact]
+    public void A_report_of_the_standing_starts_no_sync_but_a_decision_does()
+    {
+        var s = new Story();
+        s.A.Crash("is killed");
+        s.Wait(.1);
+        s.Run(s.B, "SET mine");
+        s.Wait(5);
+        foreach (var node in s.World.Nodes) node.HasFullSyncQueue = true;
+        var syncs = s.World.Net.Hold(message => message.Content is PeerMessage.SyncRequest && message.From == s.A.Name);
+        s.A.Start();
+        s.Wait(2.5);
+        var before = syncs.Count;
+
+        s.A.Do(shard => Assert.Equal(1, shard.Parts.Divergence.Count().NonVoters));
+        s.Wait(.1);
+        Assert.Equal(before, syncs.Count);
+
+        s.Begin(s.A, "GET");
+        Assert.NotEqual(before, syncs.Count);
+    }
+
+    [Fact]
+    public void New_and_restarted_primaries_become_voters_without_a_decision()
+    {
+        var s = new Story(change: Story.SixMembers);
+        s.A.Crash("is killed");
+        s.Run(s.B, "SET mine", Deciding.Never);
+
+        s.A.Start();
+        s.Prefer([s.A, s.Member(3), s.Member(4)], s.World.Nodes);
+        s.Wait(10);
+
+        Assert.All(s.World.Nodes, node => Assert.Equal(0, node.Shard.Parts.Divergence.Count().NonVoters));
     }
 
     private static Configuration ConfigurationAt(SimNode node) => node.ReplicaOf(0).Voters.GroupOf(VoterGroup.Common).Configuration;

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
@@ -30,15 +31,24 @@ internal sealed class CommandQueue(ConsensusParts parts, HostedReplica hosted)
 
     public void DropAbandoned() => _waiting.RemoveAll(command => !parts.IsAwaited(command));
 
-    public void BeginBarrier() => _beforeBarrierCount = Math.Min(_waiting.Count, BatchCommandsMax);
+    public void BeginBarrier()
+    {
+        Invariant.Require(Batch is null, "a batch begins after the fate of the last one is known");
+        _beforeBarrierCount = Math.Min(_waiting.Count, BatchCommandsMax);
+    }
 
     /// <summary>Returns false if the commands must run again: a client whose time ended meanwhile was told that nothing changed.</summary>
     public bool TryAdopt(DraftedBatch batch)
     {
+        var count = batch.Commands.Count;
+        Invariant.Require(Batch is null, "a proposer has one batch at a time");
+        Invariant.Require(count <= _beforeBarrierCount, "a batch has only commands that came before its barrier");
+        Invariant.Require(batch.Commands.SequenceEqual(_waiting.Take(count)), "a batch has the first waiting commands, in their order");
+        Invariant.Require(!batch.Commands.Exists(command => command.IsProposed), "no command runs while its last draft may be chosen");
         if (batch.Commands.Exists(command => HasChanges(command) && !parts.IsAwaited(command))) return false;
 
         Batch = batch;
-        _waiting.RemoveRange(0, batch.Commands.Count);
+        _waiting.RemoveRange(0, count);
         foreach (var command in batch.Commands) command.IsProposed = HasChanges(command);
         return true;
     }
@@ -55,6 +65,8 @@ internal sealed class CommandQueue(ConsensusParts parts, HostedReplica hosted)
     /// <summary>So many acceptors have the changes of the batch.</summary>
     public void ReportChosen(int copies)
     {
+        Invariant.Require(Batch is not null, "a batch that is chosen still has its commands");
+        Invariant.Require(hosted.Replica.Ballots.Has(Batch.Proposal.Dots), "clients get their answers after the changes are durable");
         foreach (var command in TakeBatch()) Report(new Chosen(command, copies));
     }
 

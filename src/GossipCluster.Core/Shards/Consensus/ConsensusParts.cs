@@ -24,6 +24,12 @@ internal sealed record ConsensusParts(
     /// <summary>Like <see cref="WhyNoAnswer"/>, for a replica that leads rounds.</summary>
     public RefusalReason? WhyNoLead(HostedReplica hosted, string type) => WhyNot(hosted, type, leads: true);
 
+    /// <inheritdoc cref="LocalVoter.HastenSyncs"/>
+    public void HastenSyncs(HostedReplica hosted, string type)
+    {
+        if (Shard.DiskTakesWrites) Voting.HastenSyncs(hosted, type);
+    }
+
     private RefusalReason? WhyNot(HostedReplica hosted, string type, bool leads)
     {
         if (!hosted.MayDecide) return RefusalReason.NotSynced;

@@ -46,6 +46,7 @@ internal sealed class LocalAcceptor(ConsensusParts parts, HostedReplica hosted, 
             return RefusalReason.NotSynced;
         }
 
+        parts.HastenSyncs(hosted, type);
         if (parts.WhyNoAnswer(hosted, type) is { } reason) return reason;
         if (from != _shard.Self && !HasMemoryFor(request)) return RefusalReason.Busy;
         return hosted.Protocol.Ids.TryLearn(request.Ballot.Slot?.Records ?? []) ? null : RefusalReason.Busy;
@@ -83,8 +84,7 @@ internal sealed class LocalAcceptor(ConsensusParts parts, HostedReplica hosted, 
             switch (effect)
             {
                 case AcceptorEffect.Store store:
-                    hosted.Replica.Ballots.Stage(store.Ballot);
-                    Commit.PersistSoon();
+                    Store(store.Ballot);
                     break;
 
                 case AcceptorEffect.Join join:
@@ -108,6 +108,14 @@ internal sealed class LocalAcceptor(ConsensusParts parts, HostedReplica hosted, 
                     throw new UnreachableException($"No shell for effect {effect.GetType().Name}.");
             }
         }
+    }
+
+    private void Store(Ballot ballot)
+    {
+        Invariant.Require(ballot.Type == type, "an acceptor votes only on its own bucket type");
+        Invariant.Require(parts.Voting.HasVote(hosted, type), "a replica votes only with its named disk, and until it is sealed");
+        hosted.Replica.Ballots.Stage(ballot);
+        Commit.PersistSoon();
     }
 
     /// <summary>A proposer repeats its request only if it needs this vote. Then the changes are fetched.</summary>

@@ -61,7 +61,7 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
         if (_commands.IsEmpty) return;
 
         if (WhyNot() is { } reason) EndTerm(reason);
-        else if (IsLeading) BeginBatch();
+        else if (IsLeading) RunChecked(BeginBatch);
         else if (_shard.Now >= _campaignAt) Campaign();
     }
 
@@ -144,6 +144,8 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
     private RefusalReason? WhyNot()
     {
         if (!acceptors.Nodes.Contains(_shard.Self) || !acceptors.HasMajority) return RefusalReason.NotAPrimary;
+
+        parts.HastenSyncs(hosted, type);
         if (parts.WhyNoLead(hosted, type) is { } reason) return reason;
         if (GivesWay && _commands.Batch is null) return RefusalReason.NotSynced;
         if (IsLeading || acceptors.Quorum.IsJoint || _catchUp.IsDone) return null;
@@ -184,17 +186,25 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
 
     private void Step(ProposerInput input)
     {
-        try
+        RunChecked(() =>
         {
             foreach (var effect in _proposer.Step(input)) Carry(effect);
+        });
+        if (_proposer.State.Phase is not ProposerPhase.Asking) _sender = null;
+    }
+
+    /// <summary>A broken invariant ends the decisions of this replica, and leaves the rest of the shard running.</summary>
+    private void RunChecked(Action step)
+    {
+        try
+        {
+            step();
         }
         catch (BrokenInvariantException broken)
         {
             hosted.StopDeciding(broken);
             EndTerm(RefusalReason.NotSynced);
         }
-
-        if (_proposer.State.Phase is not ProposerPhase.Asking) _sender = null;
     }
 
     private void Carry(ProposerEffect effect)
@@ -236,12 +246,13 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
         var commit = hosted.Protocol.Commit;
         if (commit.MustDefer)
         {
-            if (!commit.TryDefer(() => Draft(draft, phase))) EndTerm(RefusalReason.Busy);
+            if (!commit.TryDefer(() => RunChecked(() => Draft(draft, phase)))) EndTerm(RefusalReason.Busy);
             return;
         }
 
-        var drafting = _drafter!.Run(_commands.BeforeBarrier, draft.Term, draft.Sequence, commit.StartSlices());
-        commit.Then(drafting, batch => Drafted(batch, phase));
+        Invariant.Require(_drafter?.Id == draft.Term.Proposer, "a draft names its changes with the id of its term");
+        var drafting = _drafter.Run(_commands.BeforeBarrier, draft.Term, draft.Sequence, commit.StartSlices());
+        commit.Then(drafting, batch => RunChecked(() => Drafted(batch, phase)));
     }
 
     private void Drafted(DraftedBatch batch, ProposerPhase phase)

@@ -33,6 +33,7 @@ internal sealed class RequestSender
     /// <param name="preferred">The acceptors to ask at first; null for all. The others are asked if these do not answer soon.</param>
     public RequestSender(ShardContext shard, HostedReplica hosted, Electorate acceptors, ProposerEffect.Ask ask, NodeName[]? preferred)
     {
+        Invariant.Require(ask.Early?.Carrier != shard.Self, "the carrier of an early draft is another acceptor");
         _shard = shard;
         _hosted = hosted;
         _quorum = acceptors.Quorum;

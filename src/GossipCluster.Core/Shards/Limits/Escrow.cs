@@ -97,6 +97,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
     private void Answer(NodeName from, HostedReplica hosted, CoordinationMessage.RightsRequest request)
     {
         if (!request.Recalls) Prefetch(hosted, request.Key);
+        tenures.HastenSyncs(hosted);
         if (tenures.ElectorateIdOf(hosted) is null)
         {
             var refusal = new CoordinationMessage.RightsReply(request.Call, Ring: null, DotSet.Empty);
@@ -180,6 +181,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
     private bool ContinuePrefetch(RightsDemand demand)
     {
         if (demand.PrefetchUntil is not { } until) return false;
+        tenures.HastenSyncs(demand.Hosted);
         if (tenures.OfVoter(demand.Hosted) is not { } tenure)
             return shard.Now < until && tenures.StandingOf(demand.Hosted) != VoterStanding.Out;
 
@@ -196,6 +198,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
     private void Begin(RightsDemand demand)
     {
         var hosted = demand.Hosted;
+        tenures.HastenSyncs(hosted);
         if (tenures.OfVoter(hosted) is not { } tenure)
         {
             // While the voters change, no other coordinator can do better.

@@ -38,6 +38,9 @@ internal sealed class Tenures(ShardContext shard, Census census, Voting voting) 
         return census.CanFinish ? VoterStanding.CatchingUp : VoterStanding.Out;
     }
 
+    /// <inheritdoc cref="LocalVoter.HastenSyncs"/>
+    public void HastenSyncs(HostedReplica hosted) => voting.HastenSyncs(hosted, VoterGroup.Limits);
+
     /// <summary>Null unless the replica may ask for rights.</summary>
     public Tenure? OfVoter(HostedReplica hosted) => StandingOf(hosted) == VoterStanding.Votes ? Of(hosted) : null;
 

@@ -40,7 +40,7 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
 
     private bool HasFounders => N != FoundersN && replica.Shard.View.NVals.Contains(FoundersN);
 
-    private FirstConfiguration? Chosen => replicaOf(FoundersN) is { } founder ? FirstOf(founder, N) : null;
+    private FirstConfiguration? Chosen => replicaOf(FoundersN)?.State.GroupOf(VoterGroup.Common).Configuration.FirstOf(N);
 
     /// <summary>Makes a node that has always been alone the only voter.</summary>
     /// <remarks>The node may have lost its disk. So the number is 0, and all that its cluster has chosen is newer.</remarks>
@@ -55,21 +55,14 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
     public void Adopt()
     {
         if (!AwaitsFounders || Chosen?.ToConfiguration() is not { } first) return;
+        Invariant.Require(!first.Voters.IsEmpty, "a replica adopts no first configuration that is left to the members");
         replica.Learn([new VoterGroup(VoterGroup.Common, first)]);
         replica.CompareWith(first.Names);
     }
 
     /// <summary>The first configurations in a successor that a majority of the present voters chooses.</summary>
-    public ImmutableArray<FirstConfiguration> ChosenByVoters()
-    {
-        var founded = replica.Rules.PassedOn(_common.Configuration.Founded);
-        foreach (var n in OpenNVals(replica.Shard.View.NVals))
-        {
-            if (VotersFor(n) is { } voters) founded = founded.Add(new FirstConfiguration(n, replica.NewConfigurationId(), voters));
-        }
-
-        return founded;
-    }
+    public ImmutableArray<FirstConfiguration> ChosenByVoters() =>
+        _common.Configuration.FoundedInSuccessor(OtherNVals(replica.Shard.View.NVals), ProposalFor, replica.Rules);
 
     /// <summary>The first configurations in a successor of all members or of a lone node. Their n_vals may have had votes.</summary>
     public ImmutableArray<FirstConfiguration> ChosenByMembers(IEnumerable<int> knownNVals)
@@ -78,12 +71,13 @@ internal sealed class Founding(VoterReplica replica, Func<int, VoterReplica?> re
         return _common.Configuration.Founded.AddRange(used.Select(FirstConfiguration.LeftToMembers));
     }
 
-    private static FirstConfiguration? FirstOf(VoterReplica founder, int n) =>
-        founder.State.GroupOf(VoterGroup.Common).Configuration.Founded.FirstOrDefault(first => first.N == n);
+    private IEnumerable<int> OtherNVals(IEnumerable<int> nVals) =>
+        N != FoundersN || replica.Shard.View.IsAlone ? [] : nVals.Distinct().Where(n => n != FoundersN);
 
-    private IEnumerable<int> OpenNVals(IEnumerable<int> nVals) => N != FoundersN || replica.Shard.View.IsAlone
-        ? []
-        : nVals.Distinct().Where(n => n != FoundersN && FirstOf(replica, n) is null);
+    private IEnumerable<int> OpenNVals(IEnumerable<int> nVals) => OtherNVals(nVals).Where(n => _common.Configuration.FirstOf(n) is null);
+
+    private FirstConfiguration? ProposalFor(int n) =>
+        VotersFor(n) is { } voters ? new FirstConfiguration(n, replica.NewConfigurationId(), voters) : null;
 
     /// <summary>The primaries of an n_val; null until a majority has reported its disks. The places of the others stay vacant.</summary>
     private ImmutableArray<Voter>? VotersFor(int n)

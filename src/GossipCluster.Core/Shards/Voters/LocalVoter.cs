@@ -60,23 +60,28 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
 
     private Handovers Handovers => field ??= new Handovers(replica, _plainWrites);
 
-    /// <summary>The role of the replica, and whether it has the data for it. Speeds up the syncs for which a decision waits.</summary>
+    private UrgentSyncs UrgentSyncs => field ??= new UrgentSyncs(replica, _recovery, _plainWrites);
+
+    /// <summary>The role of the replica, and whether it has the data for it.</summary>
     public VoterStanding StandingIn(string subject)
     {
-        if (!_hosted.MayDecide || _shard.IsProvisional) return VoterStanding.Out;
         var view = replica.ViewOf(subject);
-
-        // Rights to limits may not need a majority, because the home breaks a tie.
-        var needsMajority = subject != VoterGroup.Limits || view.IsSettled || ScheduleOf(view.Group.Subject).CanSucceed;
-        return view.RoleOf(needsMajority) switch
+        return RoleIn(view) switch
         {
             VoterRole.None => VoterStanding.Out,
-            VoterRole.Learner => StandingOfLearner(view),
+            VoterRole.Learner => VoterStanding.Learns,
             VoterRole.Waiting => StandingBeforeChange(view),
-            _ when !_recovery.TryComplete() => VoterStanding.CatchingUp,
+            _ when !_recovery.IsDone => VoterStanding.CatchingUp,
             VoterRole.FormerPrimary => VoterStanding.Follows,
             _ => StandingOfVoter(view),
         };
+    }
+
+    /// <summary>A request wants the vote of this replica. Starts the syncs that the replica needs for it.</summary>
+    public void HastenSyncs(string subject)
+    {
+        var view = replica.ViewOf(subject);
+        UrgentSyncs.Start(view, RoleIn(view));
     }
 
     public void RingChanged()
@@ -177,51 +182,39 @@ internal sealed class LocalVoter(VoterReplica replica, Founding founding, Census
     /// <remarks>They have little data yet, so the sync ignores the repair budget.</remarks>
     private void SyncAsFirstVoter()
     {
-        if (_plainWrites.TryCompleteInRing()) _hosted.Protocol.Role.NoteHandover();
-        else _plainWrites.HastenCopy();
+        if (_plainWrites.IsCompleteInRing)
+        {
+            _hosted.Protocol.Role.NoteHandover();
+            return;
+        }
+
+        _plainWrites.FetchInRing();
+        _plainWrites.HastenCopy();
+    }
+
+    private VoterRole RoleIn(GroupView view)
+    {
+        if (!_hosted.MayDecide || _shard.IsProvisional) return VoterRole.None;
+
+        // Rights to limits may not need a majority, because the home breaks a tie.
+        var needsMajority = view.Subject != VoterGroup.Limits || view.IsSettled || ScheduleOf(view.Group.Subject).CanSucceed;
+        return view.RoleOf(needsMajority);
     }
 
     /// <summary>A voter leads only with the plain writes of earlier rings.</summary>
     private VoterStanding StandingOfVoter(GroupView view)
     {
-        if (!view.IsSettled)
-        {
-            // Stock that a node has missed is only out of reach for a while.
-            var mustWait = view.Subject != VoterGroup.Limits && replica.Rules.WaitsForPast(view.LacksPastWrites);
-            if (mustWait) _plainWrites.FetchPast(view);
-            return _plainWrites.TryCompleteInRing() && !mustWait ? VoterStanding.Votes : VoterStanding.Follows;
-        }
-
-        if (_plainWrites.TryComplete()) return VoterStanding.Votes;
-
-        var otherVoters = view.Configuration.Names.Count(node => node != _shard.Self && view.MayVote(node));
-        if (otherVoters < view.Configuration.Majority) _plainWrites.HastenCopy();
-        return VoterStanding.CatchingUp;
-    }
-
-    private VoterStanding StandingOfLearner(GroupView view)
-    {
-        if (view.Leaders.All(node => replica.ReadinessOf(node) is { MayLead: false })) _plainWrites.HastenCopy();
-        return VoterStanding.Learns;
+        if (view.IsSettled) return _plainWrites.HasCompleted() ? VoterStanding.Votes : VoterStanding.CatchingUp;
+        return _plainWrites.IsCompleteInRing && !_plainWrites.AwaitsPast(view) ? VoterStanding.Votes : VoterStanding.Follows;
     }
 
     private VoterStanding StandingBeforeChange(GroupView view)
     {
         if (!view.IsPrimary) return VoterStanding.Changing;
 
-        var hasOtherDisk = view.IsNamed(_shard.Self) && !view.HasPlace;
-        var oldVotersGoOn = view is { IsSettled: false, Group.IsSealed: false, HasMajority: true } && view.Leaders.Any();
-        if (hasOtherDisk && oldVotersGoOn && !HasMajorityWithoutSelf(view.Primaries)) _plainWrites.HastenCopy();
-
         // At first, this node may not know the present configuration, or not reach its voters yet.
         var isEarly = _shard.Now < _ringSeenAt + VoterRecovery.Patience;
         return isEarly || ScheduleOf(view.Group.Subject).CanSucceed ? VoterStanding.Changing : VoterStanding.Out;
-    }
-
-    private bool HasMajorityWithoutSelf(NodeName[] primaries)
-    {
-        var others = primaries.Where(node => node != _shard.Self && _shard.Reaches(node));
-        return others.Count(node => replica.ReadinessOf(node) is not { MayLead: false }) > primaries.Length / 2;
     }
 
     private VotingRecord? RecordOf(WantedRecord wanted, VotingRecord[]? owed) => wanted switch

@@ -28,6 +28,9 @@ internal sealed class PlainWrites(VoterReplica replica)
     // The disk that has had all data. A voter deletes nothing, also as a former primary.
     private ulong? _filledDisk;
 
+    /// <summary>For a leader among old voters. The new primaries cannot vouch for earlier rings, so it must have synced itself.</summary>
+    public bool IsCompleteInRing => replica.Rules.HasPlainWrites(replica.HasSyncedEnough || replica.Shard.Now >= _patientUntil);
+
     /// <summary>True if a sync has little to send, so that it need not wait for the schedule and the repair budget.</summary>
     private bool HasMostData => Role.HasSynced || _filledDisk == replica.State.Disk;
 
@@ -48,22 +51,23 @@ internal sealed class PlainWrites(VoterReplica replica)
         if (!replica.Hosted.Protocol.IsPrimary) _isComplete = false;
     }
 
-    /// <summary>Returns true if the replica has them. Otherwise hastens the syncs that are missing.</summary>
-    public bool TryComplete()
+    /// <summary>True if the replica has them. The answer then holds for as long as the replica is a primary.</summary>
+    public bool HasCompleted()
     {
-        _isComplete = _isComplete || Role.IsUpToDate || TryCompleteInRing();
+        _isComplete = _isComplete || Role.IsUpToDate || IsCompleteInRing;
         return replica.Rules.HasPlainWrites(_isComplete);
     }
 
-    /// <summary>For a leader among old voters. The new primaries cannot vouch for earlier rings, so it must have synced itself.</summary>
-    public bool TryCompleteInRing()
+    /// <summary>Limits do not wait: stock that a node has missed is only out of reach for a while.</summary>
+    public bool AwaitsPast(GroupView view) => view.Subject != VoterGroup.Limits && replica.Rules.WaitsForPast(view.LacksPastWrites);
+
+    /// <summary>Hastens the syncs for <see cref="IsCompleteInRing"/>, if they are short.</summary>
+    public void FetchInRing()
     {
-        if (replica.Rules.HasPlainWrites(replica.HasSyncedEnough || replica.Shard.Now >= _patientUntil)) return true;
-        if (!HasMostData) return false;
+        if (IsCompleteInRing || !HasMostData) return;
 
         _patientUntil ??= replica.Shard.Now + Patience;
         Pull(Missing);
-        return false;
     }
 
     /// <summary>Syncs with the past primaries.</summary>

@@ -67,15 +67,7 @@ internal sealed class RunningReconfiguration
 
     private void Step(ReconfigurationInput input)
     {
-        try
-        {
-            foreach (var effect in _attempt.Step(input)) Carry(effect);
-        }
-        catch (BrokenInvariantException broken)
-        {
-            _replica.Hosted.StopDeciding(broken);
-            _round = null;
-        }
+        foreach (var effect in _attempt.Step(input)) Carry(effect);
     }
 
     private void Carry(ReconfigurationEffect effect)
@@ -106,6 +98,7 @@ internal sealed class RunningReconfiguration
 
     private void Ask(ReconfigurationEffect.Ask ask)
     {
+        Invariant.Require(_replica.State.GroupOf(_subject).IsSealed, "a proposer has stored its own promise before it asks others");
         var fetchesInto = ask.Wanted == WantedRecord.None ? null : _replica.Hosted;
         var terms = Terms with { FetchesInto = fetchesInto, MayRepeat = _replica.Backlogs.MayRepeat };
         _round = new Round(_replica.Shard, ask.Nodes, terms, Send);
@@ -117,6 +110,9 @@ internal sealed class RunningReconfiguration
     /// <summary>Only the common group has forks, and chooses the first configurations of other n_vals.</summary>
     private void Compose(ReconfigurationEffect.Compose compose)
     {
+        var diskCount = compose.Voters.Count(voter => voter.Disk != 0);
+        Invariant.Require(diskCount > compose.Voters.Length / 2, "fewer than half of the places in a successor are vacant");
+
         var isCommon = _subject == VoterGroup.Common;
         var next = new Configuration(compose.Number, _replica.NewConfigurationId(), compose.Voters, _replica.HomesOf(_subject))
         {

@@ -48,16 +48,14 @@ internal sealed class VoterRecovery(VoterReplica replica)
 
     private bool IsCurrent => _changeCount == replica.ChangeCount;
 
-    /// <summary>A vote is wanted. Returns <see cref="IsDone"/>, and fetches the peers' changes if no sync has brought them.</summary>
-    public bool TryComplete()
+    /// <summary>A vote is wanted. Fetches the peers' changes if no sync has brought them.</summary>
+    public void FetchChanges()
     {
-        if (IsDone) return true;
         var awaitsSync = replica.Hosted.Protocol.IsPrimary && _shard.Now < _patientUntil;
-        if (awaitsSync || _shard.Now < _pullAt || _round is not { IsWon: true } round) return false;
+        if (awaitsSync || _shard.Now < _pullAt || _round is not { IsWon: true } round) return;
 
         _pullAt = _shard.Now + PullInterval;
         foreach (var peer in round.Answered) replica.Hosted.Pull(peer);
-        return false;
     }
 
     public void Continue()
@@ -65,6 +63,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
         if (IsDone) return;
         if (!IsCurrent || _round is null || _round.IsOverdue || _reporters.Exists(HasOtherDisk)) Begin();
         if (_round is not { } round) return;
+        Invariant.Require(_records.Count == round.Answered.Count(), "a recovery keeps the record of each voter that has answered");
 
         // While a successor is being chosen, this node may have voted in it already, and forgotten that.
         _hasAdopted = round.IsWon && replica.TryAdopt(VotingRecord.Join(_records));

@@ -139,6 +139,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
         }
         else if (State.Disk != 0 && Views.All(view => view.MayRetire))
         {
+            Invariant.Require(!State.IsListed(Self), "a replica keeps its data while a configuration names its disk");
             Stage(State with { Disk = 0 });
             hosted.Protocol.Fallback.TryEmpty();
         }
@@ -169,6 +170,7 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     {
         var before = State;
         if (ReferenceEquals(next, before)) return;
+        next.RequireFollows(before);
         hosted.Replica.Pending.StageVoters(next);
         hosted.Protocol.Commit.PersistSoon();
         var hasNewConfiguration = HasChanged(group => group.Configuration);

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -16,9 +15,6 @@ internal class VoterRules : ReconfigurationRules
 
     /// <summary>A home that breaks ties moves only in a reconfiguration. Otherwise both halves could give away the same stock.</summary>
     public virtual ulong HashOfHomes(ShardView view) => Homes.HashOf(view);
-
-    /// <summary>The founders remember each first configuration, so that they never choose a second one.</summary>
-    public virtual ImmutableArray<FirstConfiguration> PassedOn(ImmutableArray<FirstConfiguration> founded) => founded;
 
     /// <summary>The founders choose no voters for an n_val that a member has known in a time without configurations.</summary>
     public virtual IEnumerable<int> MayHaveVotes(IEnumerable<int> knownNVals) => knownNVals;

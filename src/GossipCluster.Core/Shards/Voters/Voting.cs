@@ -28,6 +28,13 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     public VoterStanding StandingOf(HostedReplica hosted, string subject) => VoterOf(hosted).StandingIn(subject);
 
+    /// <inheritdoc cref="LocalVoter.HastenSyncs"/>
+    public void HastenSyncs(HostedReplica hosted, string subject) => VoterOf(hosted).HastenSyncs(subject);
+
+    /// <summary>True if a configuration that is not sealed names the replica with its present disk.</summary>
+    public bool HasVote(HostedReplica hosted, string subject) =>
+        VoterOf(hosted).Replica.ViewOf(subject) is { HasPlace: true } view && !rules.IsSealed(view.Group);
+
     /// <inheritdoc cref="GroupView.Quorum"/>
     public JointQuorum QuorumOf(HostedReplica hosted, string subject) => VoterOf(hosted).Replica.ViewOf(subject).Quorum;
 
@@ -103,6 +110,19 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         foreach (var hosted in replicas.All) Review(hosted);
     }
 
+    private static void Run(LocalVoter voter, Action<LocalVoter> step)
+    {
+        try
+        {
+            step(voter);
+        }
+        catch (BrokenInvariantException broken)
+        {
+            voter.Replica.Hosted.StopDeciding(broken);
+            voter.EndAttempts();
+        }
+    }
+
     /// <summary>A configuration of the founders may hold the first ones of other n_vals.</summary>
     private void ConfigurationChanged(HostedReplica hosted)
     {
@@ -149,7 +169,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (!shard.View.HasRing || shard.View.IsAlone) return;
         if (!hosted.MayDecide || hosted.Protocol.Commit.Defers(() => Receive(hosted, handle))) return;
         var voter = VoterOf(hosted);
-        handle(voter);
+        Run(voter, handle);
         if (voter.IsBusy) _busy.Add(voter);
         WakeFounder(voter);
     }
@@ -162,7 +182,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
 
     private void Continue(LocalVoter voter)
     {
-        if (shard.View.HasRing) voter.Continue();
+        if (shard.View.HasRing) Run(voter, static each => each.Continue());
         if (shard.View.HasRing && voter.IsBusy) _busy.Add(voter);
         else _busy.Remove(voter);
     }

@@ -15,6 +15,18 @@ internal sealed record Bounds
     /// <summary>The nodes that attempt a reconfiguration. If there are any, the ring changes at some moment, and D starts later.</summary>
     public string Attempts { get; init; } = "";
 
+    /// <summary>True if the ring stays the same, also with attempts.</summary>
+    public bool KeepsRing { get; init; }
+
+    /// <summary>One of these nodes may restart on an empty disk, at any moment.</summary>
+    public string LostDisk { get; init; } = "";
+
+    /// <summary>True if the partition begins without a configuration, so that nobody leads.</summary>
+    public bool IsNew { get; init; }
+
+    /// <summary>True if the voters must choose the first configuration of another n_val.</summary>
+    public bool HasNewNVal { get; init; }
+
     /// <summary>The nodes that see the new ring later than the others.</summary>
     public string Lagging { get; init; } = "";
 

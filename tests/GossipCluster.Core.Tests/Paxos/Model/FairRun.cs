@@ -20,7 +20,7 @@ internal sealed class FairRun(ModelCluster cluster, NodeName[] connected)
         {
             foreach (var name in connected)
             {
-                if (cluster[name].SeesNewRing) Exchange();
+                if (cluster[name].SeesNewRing || cluster.AsksMembers || cluster.HasNewNVal) Exchange();
                 Lead(name);
                 if (cluster.History.Answered != answered) return true;
 

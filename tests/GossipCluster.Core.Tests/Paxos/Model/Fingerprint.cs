@@ -10,7 +10,7 @@ internal static class Fingerprint
     {
         var history = cluster.History;
         var hash = Mix(OfDisks(cluster), cluster.FaultCount, cluster.HasPlainWrite ? 1 : 0);
-        hash = Mix(hash, history.Joined, history.Discarded, history.Acknowledged);
+        hash = Mix(hash, history.Joined, history.Discarded, history.Acknowledged, history.FirstId, cluster.LostConfiguration.Id);
         foreach (var (change, seen, isCurrent) in history.Drafts) hash += Mix(1, change, seen, isCurrent ? 1 : 0);
         foreach (var request in cluster.LateRequests) hash += Of(request);
         foreach (var node in cluster.Nodes)
@@ -26,7 +26,7 @@ internal static class Fingerprint
     /// <summary>Of what would remain if all nodes restarted.</summary>
     public static ulong OfDisks(ModelCluster cluster)
     {
-        var hash = 0UL;
+        var hash = cluster.Loser is { } loser ? (ulong)Of(loser) : 0;
         foreach (var node in cluster.Nodes)
             hash = Mix(hash, Of(node.Voters), Of(node.Ballot), Of(node.Clock), node.SeesNewRing ? 1 : 0, node.HasStarted ? 1 : 0);
         return hash;
@@ -51,7 +51,7 @@ internal static class Fingerprint
     private static ulong Of(ReconfigurationState? state)
     {
         if (state is null) return 0;
-        var hash = Mix(5, state.Old.Id, Of(state.Term), (long)state.Phase);
+        var hash = Mix(5, state.Old.Id, Of(state.Term), (long)state.Phase, state.Members?.Length ?? 0);
         foreach (var (from, reply) in state.Replies) hash += Mix(6, Of(from), (long)reply.State.Disk, Of(reply.Record));
         return hash;
     }
@@ -78,7 +78,7 @@ internal static class Fingerprint
 
     private static long Of(Configuration configuration)
     {
-        var hash = Mix(13, configuration.Number, configuration.Id);
+        var hash = Mix(13, configuration.Number, configuration.Id, configuration.Founded is [var first] ? first.Id : 0);
         foreach (var voter in configuration.Voters) hash += Mix(14, Of(voter.Name), (long)voter.Disk);
         return (long)hash;
     }

@@ -24,6 +24,9 @@ internal sealed record History
     /// <summary>The plain writes that a majority has.</summary>
     public long Acknowledged { get; init; }
 
+    /// <summary>The id of the first configuration that was chosen for another n_val; 0 if none was.</summary>
+    public long FirstId { get; init; }
+
     public static DotSet DotOf(int number) => DotSet.Of(Source, number, number);
 
     public static long MaskOf(DotSet dots)
@@ -65,6 +68,12 @@ internal sealed record History
     {
         Require((Joined & MaskOf(dots)) != 0, "a client gets an answer for a draft that has not taken effect");
         return this with { Answered = Answered | MaskOf(dots) };
+    }
+
+    public History ChooseFirst(long id)
+    {
+        Require(FirstId == 0 || FirstId == id, "an n_val has two first configurations");
+        return this with { FirstId = id };
     }
 
     public static void Require(bool holds, string otherwise)

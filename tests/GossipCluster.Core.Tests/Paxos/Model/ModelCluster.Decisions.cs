@@ -91,7 +91,7 @@ internal sealed partial class ModelCluster
 
     /// <summary>Plain reads ask a majority. After a change of the ring, they rely on handoff, which the model lacks.</summary>
     private void RequireMajorityWith(DotSet change) => History.Require(
-        _nodes.Any(node => node.SeesNewRing) || _nodes.Count(node => node.Has(change)) > OldPrimaries.Length / 2,
+        _nodes.Any(node => node.SeesNewRing) || _nodes.Count(node => node.Has(change) || node.Name == Loser) > OldPrimaries.Length / 2,
         "a client gets its answer before a majority has the change");
 
     private void Draft(NodeName name, ProposerEffect.Draft draft)

@@ -7,8 +7,14 @@ namespace GossipCluster.Core.Tests.Paxos.Model;
 /// <content>Carries out the effects of reconfigurations, as <c>RunningReconfiguration</c> and <c>LocalVoter</c> do.</content>
 internal sealed partial class ModelCluster
 {
-    public bool MayReconfigure(NodeName name) =>
-        this[name].HasStarted && ViewOf(name) is { IsPrimary: true, NeedsSuccessor: true, HasMajority: true };
+    public bool MayReconfigure(NodeName name)
+    {
+        var view = ViewOf(name);
+        if (!this[name].HasStarted || !view.IsPrimary) return false;
+
+        var isDue = view.NeedsSuccessor || (HasNewNVal && view.Configuration.FirstOf(NewNVal) is null);
+        return isDue && (view.HasMajority || (AsksMembers && Away is null));
+    }
 
     public bool HasWonAttemptRound(NodeName name) => this[name].Attempt is not null && AttemptOf(name).HasWonRound;
 
@@ -32,7 +38,8 @@ internal sealed partial class ModelCluster
         EndAttempt(name);
         var node = this[name];
         var count = node.AttemptCount + 1;
-        var attempt = ReconfigurationState.For(node.Group, new ReplicaId(name, (ulong)count), members: null, call: 10 * (ulong)count);
+        var members = ViewOf(name).HasMajority ? null : node.SeesNewRing ? Names : OldPrimaries;
+        var attempt = ReconfigurationState.For(node.Group, new ReplicaId(name, (ulong)count), members, call: 10 * (ulong)count);
         this[name] = node with { Attempt = attempt, AttemptCount = count };
         Step(name, new ReconfigurationInput.Begin());
     }
@@ -77,8 +84,7 @@ internal sealed partial class ModelCluster
                 break;
 
             case ReconfigurationEffect.Compose compose:
-                var id = (10 * (IndexOf(name) + 1)) + this[name].AttemptCount;
-                Step(name, new ReconfigurationInput.Composed(new Configuration(compose.Number, id, compose.Voters), Forks: []));
+                Step(name, new ReconfigurationInput.Composed(Compose(name, compose), Forks: []));
                 break;
 
             case ReconfigurationEffect.Announce:
@@ -88,6 +94,14 @@ internal sealed partial class ModelCluster
             default:
                 throw new UnreachableException(effect.GetType().Name);
         }
+    }
+
+    private Configuration Compose(NodeName name, ReconfigurationEffect.Compose compose)
+    {
+        var id = (10 * (IndexOf(name) + 1)) + this[name].AttemptCount;
+        var founded = this[name].Group.Configuration.FoundedInSuccessor(
+            HasNewNVal ? [NewNVal] : [], n => new FirstConfiguration(n, id, compose.Voters), _reconfigurationRules);
+        return new Configuration(compose.Number, id, compose.Voters) { Founded = founded };
     }
 
     private void DeliverVotersRequest(NodeName from, NodeName to, VotersRequest request, bool losesReply)
@@ -124,7 +138,7 @@ internal sealed partial class ModelCluster
         var node = this[name];
         var others = node.Reports.RemoveAll(report => report.Name == from);
         var isNamedSo = node.Group.Configuration.Voters.Contains(new Voter(from, state.Disk));
-        var matters = !isNamedSo && (NewPrimaries.Contains(from) || node.Group.Configuration.Names.Contains(from));
+        var matters = !isNamedSo && (AsksMembers || NewPrimaries.Contains(from) || node.Group.Configuration.Names.Contains(from));
         this[name] = node with { Reports = matters ? others.Add(new Voter(from, state.Disk)) : others };
     }
 
@@ -133,12 +147,14 @@ internal sealed partial class ModelCluster
         var node = this[name];
         if (ReferenceEquals(voters, node.Voters)) return;
 
+        voters.RequireFollows(node.Voters);
         var next = voters.Groups[0].Configuration;
         var isNew = !ReferenceEquals(next, node.Group.Configuration);
         this[name] = node with { Voters = voters, Reports = isNew ? [] : node.Reports };
         if (isNew) Log?.Add($"{name} has {Describe.Voters(next)}");
-        foreach (var other in _nodes.Select(each => each.Group.Configuration))
+        foreach (var other in _nodes.Select(each => each.Group.Configuration).Append(LostConfiguration))
             History.Require(other.Number != next.Number || other.Id == next.Id, "a configuration has two successors");
+        if (next.FirstOf(NewNVal) is { } first) History = History.ChooseFirst(first.Id);
         Review(name);
     }
 

@@ -17,6 +17,7 @@ internal sealed partial class ModelCluster
 
     private const string Type = "locks";
     private const int PlainChange = 60;
+    private const int NewNVal = 5;
 
     private readonly DecisionRules _decisionRules;
     private readonly ReconfigurationRules _reconfigurationRules;
@@ -42,6 +43,18 @@ internal sealed partial class ModelCluster
 
     /// <summary>The node that all others hold for unreachable; null if there is none.</summary>
     public NodeName? Away { get; set; }
+
+    /// <summary>The node that has lost its disk; null if none has.</summary>
+    public NodeName? Loser { get; private set; }
+
+    /// <summary>The configuration that was on that disk.</summary>
+    public Configuration LostConfiguration { get; private set; } = Configuration.None;
+
+    /// <summary>True if a node that knows no majority of voters asks all members instead.</summary>
+    public bool AsksMembers { get; init; }
+
+    /// <inheritdoc cref="Bounds.HasNewNVal"/>
+    public bool HasNewNVal { get; init; }
 
     public int FaultCount { get; set; }
 
@@ -113,7 +126,25 @@ internal sealed partial class ModelCluster
         this[name] = node with { Proposer = new ProposerState(node.Proposer.LastCall), Reports = [], CrashCount = node.CrashCount + 1 };
     }
 
-    private static ulong DiskOf(NodeName name) => (ulong)IndexOf(name) + 1;
+    /// <summary>The node restarts on an empty disk. Its earlier requests and replies stay in effect.</summary>
+    public void LoseDisk(NodeName name)
+    {
+        Log?.Add($"{name} loses its disk");
+        Crash(name);
+        Loser = name;
+        LostConfiguration = this[name].Group.Configuration;
+        Empty(name);
+    }
+
+    /// <summary>The node has stored nothing. If it is a primary, it takes an id for its disk.</summary>
+    public void Empty(NodeName name)
+    {
+        this[name] = this[name] with { Voters = VoterState.None, Ballot = null, Clock = DotSet.Empty };
+        Review(name);
+    }
+
+    /// <summary>The id that a node takes for its present disk.</summary>
+    public ulong DiskOf(NodeName name) => (ulong)(IndexOf(name) + (name == Loser ? 11 : 1));
 
     private void KeepAsLate(OpenRequest? request)
     {

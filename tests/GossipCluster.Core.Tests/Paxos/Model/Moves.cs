@@ -22,10 +22,12 @@ internal sealed class Moves(ModelCluster cluster, Bounds bounds)
             AddOfReconfiguration(node, node.Name);
             AddExchanges(node);
             if (MayFail && HasMemory(node)) AddFault(next => next.Crash(node.Name));
+            var mayLoseDisk = cluster.Loser is null && Bounds.Allows(bounds.LostDisk, node.Name, doneCount: 0);
+            if (mayLoseDisk) _moves.Add(next => next.LoseDisk(node.Name));
         }
 
         if (MayFail) AddLateRequests();
-        if (bounds.Attempts.Length > 0) AddRingChanges();
+        if (bounds.Attempts.Length > 0 && !bounds.KeepsRing) AddRingChanges();
         if (bounds.HasPlainWrite && !cluster.HasPlainWrite)
         {
             foreach (var primaries in PlainWrites) _moves.Add(next => next.WritePlain(primaries));
@@ -69,7 +71,7 @@ internal sealed class Moves(ModelCluster cluster, Bounds bounds)
         }
     }
 
-    /// <summary>Nodes fetch data for a round of one of them. They send a new configuration, and D its disk, at any time.</summary>
+    /// <summary>Nodes fetch data for a round of one of them. They send a new configuration or a new disk at any time.</summary>
     private void AddExchanges(ModelNode from)
     {
         foreach (var to in cluster.Nodes.Where(to => to.HasStarted && to.Name != from.Name))
@@ -78,7 +80,8 @@ internal sealed class Moves(ModelCluster cluster, Bounds bounds)
             if (isInRound && to.Voters.Disk != 0 && !to.Has(from.Clock)) _moves.Add(next => next.Sync(from.Name, to.Name));
 
             var isNewer = from.Group.Configuration.Number > to.Group.Configuration.Number;
-            var wantsDisk = from.Name == Names[3] && Bounds.Allows(bounds.Attempts, to.Name, to.AttemptCount);
+            var hasNewDisk = from.Name == Names[3] || from.Name == cluster.Loser;
+            var wantsDisk = hasNewDisk && Bounds.Allows(bounds.Attempts, to.Name, to.AttemptCount);
             if (isNewer || wantsDisk) _moves.Add(next => next.Compare(from.Name, to.Name));
         }
     }

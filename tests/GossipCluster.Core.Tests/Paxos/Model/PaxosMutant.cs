@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Paxos;
 
@@ -21,6 +22,9 @@ public enum PaxosMutant
     HandoverWithoutSlot,
     TwoSuccessors,
     SealedVoterVotes,
+    EmptyDiskVotes,
+    FoundedByMajority,
+    FirstConfigurationForgotten,
 }
 
 internal sealed class BrokenDecisionRules(PaxosMutant mutant) : DecisionRules
@@ -50,6 +54,15 @@ internal sealed class BrokenDecisionRules(PaxosMutant mutant) : DecisionRules
 
 internal sealed class BrokenReconfigurationRules(PaxosMutant mutant) : ReconfigurationRules
 {
+    public override bool HasPlace(ulong listedDisk, ulong disk) =>
+        base.HasPlace(mutant == PaxosMutant.EmptyDiskVotes ? disk : listedDisk, disk);
+
+    public override int NeededOf(NodeName[] members) =>
+        mutant == PaxosMutant.FoundedByMajority ? (members.Length / 2) + 1 : base.NeededOf(members);
+
+    public override ImmutableArray<FirstConfiguration> PassedOn(ImmutableArray<FirstConfiguration> founded) =>
+        mutant == PaxosMutant.FirstConfigurationForgotten ? [] : base.PassedOn(founded);
+
     public override bool MayBecomeVoter(bool hasReportedDisk) => base.MayBecomeVoter(hasReportedDisk) || mutant == PaxosMutant.VacantPlace;
 
     public override VotingRecord HandedOver(VotingRecord ofMajority) => mutant switch

@@ -36,10 +36,22 @@ internal sealed class Search(Bounds bounds, DecisionRules decisionRules, Reconfi
         return new SearchResult(_visited.Count, Counterexample: null);
     }
 
-    /// <summary>A has opened its term, and all voters know that. To be in sync for an early draft, it has also decided a batch.</summary>
     private ModelCluster Start()
     {
-        var cluster = new ModelCluster(decisionRules, reconfigurationRules) { DraftsEarly = bounds.HasPlainWrite };
+        var cluster = new ModelCluster(decisionRules, reconfigurationRules)
+        {
+            DraftsEarly = bounds.HasPlainWrite,
+            AsksMembers = bounds.IsNew || bounds.LostDisk.Length > 0,
+            HasNewNVal = bounds.HasNewNVal,
+        };
+        if (bounds.IsNew) Array.ForEach(ModelCluster.OldPrimaries, cluster.Empty);
+        else OpenTerm(cluster);
+        return cluster;
+    }
+
+    /// <summary>A has opened its term, and all voters know that. To be in sync for an early draft, it has also decided a batch.</summary>
+    private void OpenTerm(ModelCluster cluster)
+    {
         var leader = ModelCluster.Names[0];
         for (var count = bounds.HasPlainWrite ? 2 : 1; count > 0; count--)
         {
@@ -48,7 +60,6 @@ internal sealed class Search(Bounds bounds, DecisionRules decisionRules, Reconfi
         }
 
         cluster.ResetCounts();
-        return cluster;
     }
 
     /// <summary>Returns false if the move leads to a known state.</summary>
@@ -61,14 +72,23 @@ internal sealed class Search(Bounds bounds, DecisionRules decisionRules, Reconfi
         if (_live.Add(Fingerprint.OfDisks(cluster)))
         {
             var involved = cluster.Nodes.Any(node => node.SeesNewRing) ? ModelCluster.Names : ModelCluster.OldPrimaries;
-            foreach (var silent in involved) RequireDecision(cluster.Copy(), silent);
+            foreach (var silent in involved.Where(name => !IsNeeded(cluster, name))) RequireDecision(cluster.Copy(), silent);
+            if (cluster.AsksMembers) RequireDecision(cluster.Copy(), silent: null);
         }
 
         return true;
     }
 
+    /// <summary>A first configuration needs all members. A lost disk is the one tolerated fault until it has a successor.</summary>
+    private static bool IsNeeded(ModelCluster cluster, NodeName name)
+    {
+        var known = cluster.Nodes.Where(node => node.Name != name).Select(node => node.Group.Configuration).MaxBy(each => each.Number)!;
+        if (known.Number == 0) return true;
+        return cluster.Loser is { } loser && loser != name && known.Includes(loser) && known.DiskOf(loser) != cluster.DiskOf(loser);
+    }
+
     /// <summary>Without any one node, the others are a majority of the old and of the new primaries. So they must decide.</summary>
-    private static void RequireDecision(ModelCluster cluster, NodeName silent)
+    private static void RequireDecision(ModelCluster cluster, NodeName? silent)
     {
         if (cluster.Nodes.Any(node => node.SeesNewRing))
         {
@@ -78,7 +98,8 @@ internal sealed class Search(Bounds bounds, DecisionRules decisionRules, Reconfi
 
         cluster.Away = silent;
         NodeName[] connected = [.. ModelCluster.Names.Where(name => name != silent && cluster[name].HasStarted)];
-        History.Require(new FairRun(cluster, connected).Decides(), $"if {silent} falls silent now, the others never decide again");
+        var otherwise = silent is null ? "the nodes never decide again" : $"if {silent} falls silent now, the others never decide again";
+        History.Require(new FairRun(cluster, connected).Decides(), otherwise);
     }
 
     private List<string> Replay(Path last)
