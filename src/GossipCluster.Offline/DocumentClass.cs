@@ -19,10 +19,7 @@ internal sealed class DocumentClass(Type type, JsonSerializerOptions options)
     /// <param name="edit">The edit.</param>
     public Refusal? Check(DocumentDraft draft, Step edit)
     {
-        var parts = edit.Parse();
-        var names = parts.SelectMany(part => parts.Part(part.Key))
-            .SelectMany(write => EditParts.NamesOf(write.Pointer))
-            .ToHashSet(StringComparer.Ordinal);
+        var names = new ParsedEdit(edit).Steps.SelectMany(write => write.Names()).ToHashSet(StringComparer.Ordinal);
         if (ErrorOf(ExcerptOf(draft.Document, type, names)) is null) return null;
 
         draft.Undo();

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GossipCluster.Client.Edits;
 
 namespace GossipCluster.Client;
 
@@ -10,27 +11,30 @@ internal sealed class DocumentSteps
     public bool IsEmpty => Json.Count == 0;
 
     /// <summary>Sets a value before the other steps run, but only if the place is empty.</summary>
-    public void Default(string pointer, JsonNode value) => Add("default", pointer, value.DeepClone());
+    public void Default(string pointer, JsonNode value) => Add(EditKind.Default, pointer, value.DeepClone());
 
-    public void Set(string pointer, JsonNode? value) => Add("set", pointer, value?.DeepClone());
+    public void Set(string pointer, JsonNode? value) => Add(EditKind.Set, pointer, value?.DeepClone());
 
-    public void Expect(string pointer, JsonNode? value) => Add("expect", pointer, value?.DeepClone());
+    public void Expect(string pointer, JsonNode? value) => Add(EditKind.Expect, pointer, value?.DeepClone());
 
-    public void ExpectMissing(string pointer) => ArrayIn(Json, "expect_missing").Add((JsonNode)pointer);
+    public void ExpectMissing(string pointer) => PointersOf(EditKind.ExpectMissing).Add((JsonNode)pointer);
 
     public void Increment(string pointer, long by, long? atLeast) =>
-        Add("increment", pointer, atLeast is null ? by : new JsonObject { ["by"] = by, ["at_least"] = atLeast });
+        Add(EditKind.Increment, pointer, atLeast is null ? by : new JsonObject { [EditGrammar.By] = by, [EditGrammar.AtLeast] = atLeast });
 
-    public void Remove(string pointer) => ArrayIn(Json, "remove").Add((JsonNode)pointer);
+    public void Remove(string pointer) => PointersOf(EditKind.Remove).Add((JsonNode)pointer);
 
-    public void Append(string pointer, JsonNode? element) => ArrayIn(StepsOf("append"), pointer).Add(element?.DeepClone());
+    public void Append(string pointer, JsonNode? element) => ArrayIn(StepsOf(EditKind.Append), pointer).Add(element?.DeepClone());
 
     private static JsonArray ArrayIn(JsonObject parent, string name) => (JsonArray)(parent[name] ??= new JsonArray());
 
-    private JsonObject StepsOf(string kind) => (JsonObject)(Json[kind] ??= new JsonObject());
+    private JsonArray PointersOf(EditKind kind) => ArrayIn(Json, EditGrammar.NameOf(kind));
 
-    private void Add(string kind, string pointer, JsonNode? value)
+    private JsonObject StepsOf(EditKind kind) => (JsonObject)(Json[EditGrammar.NameOf(kind)] ??= new JsonObject());
+
+    private void Add(EditKind kind, string pointer, JsonNode? value)
     {
-        if (!StepsOf(kind).TryAdd(pointer, value)) throw new InvalidOperationException($"The change has '{kind}' twice for {pointer}.");
+        if (!StepsOf(kind).TryAdd(pointer, value))
+            throw new InvalidOperationException($"The change has '{EditGrammar.NameOf(kind)}' twice for {pointer}.");
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Client.Devices;
+using static GossipCluster.Extensions.Devices.StepChecks;
 
 namespace GossipCluster.Extensions.Devices;
 
@@ -7,14 +8,7 @@ namespace GossipCluster.Extensions.Devices;
 /// <remarks>It refuses everything that it does not know, so that no node, however new, does more than the rules have seen.</remarks>
 internal sealed class StepReader(List<OfflineStep> steps)
 {
-    // A document has 32 levels. Around it are the list of operations, an operation, its edit, and a part of that.
-    private const int DepthMax = 32 + 4;
-
-    // A short step takes many times its size in memory. A node takes no more in one change either.
-    private const int StepsMax = 100_000;
-
-    // A mark keeps 256 bytes of a message, and the reason follows the name.
-    private const int ShownNameLengthMax = 60;
+    // A mark keeps 256 bytes of a message.
     private const int MessageLengthMax = 256;
 
     private static readonly JsonDocumentOptions Strict = new() { MaxDepth = DepthMax, AllowDuplicateProperties = false };
@@ -59,17 +53,9 @@ internal sealed class StepReader(List<OfflineStep> steps)
         }
     }
 
-    private static void Require(bool condition, string name, string complaint)
+    private static string TextOf(JsonElement json, string name)
     {
-        if (condition) return;
-
-        var shown = name.Length > ShownNameLengthMax ? $"{name[..ShownNameLengthMax]}…" : name;
-        throw new JsonException($"'{shown}' {complaint}.");
-    }
-
-    private static string TextOf(JsonElement json, string name, string complaint = "must be a string")
-    {
-        Require(json.ValueKind == JsonValueKind.String, name, complaint);
+        Require(json.ValueKind == JsonValueKind.String, name, "must be a string");
         return json.GetString()!;
     }
 
@@ -79,20 +65,10 @@ internal sealed class StepReader(List<OfflineStep> steps)
         return json.EnumerateArray();
     }
 
-    private static JsonElement.ObjectEnumerator MembersOf(JsonElement json, string name, string complaint = "must be an object")
+    private static JsonElement.ObjectEnumerator MembersOf(JsonElement json, string name, string complaint)
     {
         Require(json.ValueKind == JsonValueKind.Object, name, complaint);
         return json.EnumerateObject();
-    }
-
-    private static JsonElement AmountOf(JsonElement increment)
-    {
-        if (increment.ValueKind != JsonValueKind.Object) return increment;
-
-        foreach (var member in increment.EnumerateObject())
-            Require(member.Name is "by" or "at_least", member.Name, "is unknown. An increment can have by and at_least");
-        Require(increment.TryGetProperty("by", out var amount), "by", "is missing in an increment");
-        return amount;
     }
 
     private void ReadOperation(JsonElement operation)
@@ -113,64 +89,13 @@ internal sealed class StepReader(List<OfflineStep> steps)
         Require(deletes != edits, key, "needs either op or \"delete\":true");
         if (deletes)
         {
-            Add(key, OfflineStepKind.Delete, string.Empty, default);
+            if (steps.Count <= StepsMax) steps.Add(new OfflineStep { Key = key, Kind = OfflineStepKind.Delete, Path = string.Empty });
             return;
         }
 
         var hasTag = operation.TryGetProperty("if_none_match", out var tag) && tag.ValueKind != JsonValueKind.Null;
         var onlyCreates = hasTag && TextOf(tag, "if_none_match") == "*";
-        foreach (var part in MembersOf(edit, "op")) ReadPart(key, part, onlyCreates ? OfflineStepKind.Create : OfflineStepKind.Replace);
-    }
-
-    private void ReadPart(string key, JsonProperty part, OfflineStepKind put)
-    {
-        switch (part.Name)
-        {
-            case "put":
-                Add(key, put, string.Empty, part.Value);
-                break;
-            case "patch":
-                Add(key, OfflineStepKind.Patch, string.Empty, part.Value);
-                break;
-            case "set":
-                foreach (var (path, value) in Members()) Add(key, path is [] ? put : OfflineStepKind.Set, path, value);
-                break;
-            case "default":
-                foreach (var (path, value) in Members())
-                    Add(key, path is [] ? OfflineStepKind.Create : OfflineStepKind.Default, path, value);
-                break;
-            case "remove":
-                foreach (var path in ElementsOf(part.Value, part.Name))
-                    Add(key, OfflineStepKind.Remove, TextOf(path, part.Name, "must list strings"), default);
-                break;
-            case "increment":
-                foreach (var (path, value) in Members()) Add(key, OfflineStepKind.Increment, path, AmountOf(value));
-                break;
-            case "append":
-                foreach (var (path, value) in Members()) Add(key, OfflineStepKind.Append, path, value);
-                break;
-            default:
-                Require(
-                    part.Name is "expect" or "expect_missing", part.Name,
-                    "is unknown. An op can have put, patch, set, default, remove, increment, append, expect and expect_missing");
-                break;
-        }
-
-        IEnumerable<(string, JsonElement)> Members() => MembersOf(part.Value, part.Name).Select(member => (member.Name, member.Value));
-    }
-
-    private void Add(string key, OfflineStepKind kind, string path, JsonElement value)
-    {
-        if (kind is OfflineStepKind.Create or OfflineStepKind.Replace or OfflineStepKind.Patch)
-            Require(value.ValueKind == JsonValueKind.Object, key, "needs an object as its document or patch");
-        else if (kind != OfflineStepKind.Delete)
-            Require(path.StartsWith('/'), path, "must start with a slash, because it is a JSON pointer");
-
-        if (kind == OfflineStepKind.Increment)
-            Require(value.ValueKind == JsonValueKind.Number && value.TryGetInt64(out _), path, "needs a 64-bit integer as its increment");
-        if (kind == OfflineStepKind.Append)
-            Require(value.ValueKind == JsonValueKind.Array, path, "needs an array of the elements to append");
-
-        if (steps.Count <= StepsMax) steps.Add(new OfflineStep { Key = key, Kind = kind, Path = path, Value = value });
+        Require(edit.ValueKind == JsonValueKind.Object, "op", "must be an object");
+        new EditSteps(key, onlyCreates ? OfflineStepKind.Create : OfflineStepKind.Replace, steps).Read(edit);
     }
 }

@@ -18,7 +18,10 @@ internal enum StepKind
 /// <summary>What a change does to one document. <paramref name="Json"/> is the document or the edit, and null for a delete.</summary>
 internal sealed record Step(string Key, StepKind Kind, string? Json)
 {
-    private static readonly JsonSerializerOptions Compact = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = 128 };
+    public const int DepthMax = 128;
+
+    private static readonly JsonSerializerOptions Compact =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = DepthMax };
 
     public static Step Create(string key, JsonObject document) => new(key, StepKind.Create, document.ToJsonString(Compact));
 
@@ -28,5 +31,5 @@ internal sealed record Step(string Key, StepKind Kind, string? Json)
 
     public static Step Delete(string key) => new(key, StepKind.Delete, Json: null);
 
-    public JsonObject Parse() => JsonNode.Parse(Json!, documentOptions: new() { MaxDepth = Compact.MaxDepth })!.AsObject();
+    public JsonObject Parse() => JsonNode.Parse(Json!, documentOptions: new() { MaxDepth = DepthMax })!.AsObject();
 }

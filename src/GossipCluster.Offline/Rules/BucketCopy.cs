@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GossipCluster.Client.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -116,10 +117,11 @@ internal sealed partial class BucketCopy
     private static Step WithoutCreation(Step step)
     {
         var edit = step.Parse();
-        if (edit["default"] is not JsonObject defaults) return step;
+        var part = EditGrammar.NameOf(EditKind.Default);
+        if (edit[part] is not JsonObject defaults) return step;
 
         defaults.Remove(string.Empty);
-        if (defaults.Count == 0) edit.Remove("default");
+        if (defaults.Count == 0) edit.Remove(part);
         return Step.Edit(step.Key, edit);
     }
 

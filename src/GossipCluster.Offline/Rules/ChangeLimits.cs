@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
+using GossipCluster.Client.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -33,17 +34,16 @@ internal static class ChangeLimits
         RequireName(step.Key, what: "key");
         if (step.Kind == StepKind.Delete) return null;
 
-        var json = step.Parse();
-        if (step.Kind == StepKind.Edit && json.FindOverlap() is { } pointer)
+        var edit = step.Kind == StepKind.Edit ? new ParsedEdit(step) : null;
+        if (edit?.FindOverlap() is { } pointer)
             return new("bad-pointer", $"The change of '{step.Key}' writes '{pointer}' twice, or also an object around it.");
 
-        var depth = step.Kind == StepKind.Edit ? DepthOfEdit(json) : DepthOf(json);
+        var depth = edit is null ? DepthOf(step.Parse()) : DepthOfEdit(edit);
         return depth > DepthMax ? new("too-deep", $"The document '{step.Key}' would be nested more than {DepthMax} deep.") : null;
     }
 
-    private static int DepthOfEdit(JsonObject edit) => edit
-        .Where(part => part.Key != "increment")
-        .SelectMany(part => edit.Part(part.Key))
+    private static int DepthOfEdit(ParsedEdit edit) => edit.Steps
+        .Where(write => write.Kind != EditKind.Increment)
         .Select(write => write.Pointer.AsSpan().Count('/') + DepthOf(write.Value))
         .DefaultIfEmpty()
         .Max();

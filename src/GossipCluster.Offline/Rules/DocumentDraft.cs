@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Client.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -10,7 +11,7 @@ internal sealed class DocumentDraft(JsonObject? document)
 {
     private readonly Stack<Action> _undo = [];
 
-    private delegate Refusal? MemberWrite(JsonObject parent, string name, JsonNode? value);
+    private delegate Refusal? MemberWrite(JsonObject parent, string name, EditStep step);
 
     /// <summary>Null while the document does not exist.</summary>
     public JsonObject? Document { get; private set; } = document;
@@ -23,7 +24,7 @@ internal sealed class DocumentDraft(JsonObject? document)
         {
             StepKind.Create when checksGuards && Document is not null => new Refusal(Problem.ConditionFailed, "It exists already."),
             StepKind.Put when Document is null => new Refusal(Problem.ConditionFailed, "It does not exist."),
-            StepKind.Edit => Edit(step.Parse(), checksGuards),
+            StepKind.Edit => Edit(new ParsedEdit(step), checksGuards),
             StepKind.Delete => Replace(null),
             _ => Replace(step.Parse()),
         };
@@ -46,29 +47,29 @@ internal sealed class DocumentDraft(JsonObject? document)
         return null;
     }
 
-    private Refusal? Edit(JsonObject edit, bool checksGuards)
+    private Refusal? Edit(ParsedEdit edit, bool checksGuards)
     {
-        if (Document is null && !edit.MayCreate()) return new Refusal(Problem.NotFound, "It does not exist.");
+        if (Document is null && edit.Initial is null) return new Refusal(Problem.NotFound, "It does not exist.");
         if (checksGuards && FindUnexpected(edit) is { } pointer)
             return new Refusal(Problem.GuardFailed, $"'{pointer}' does not have the expected value.");
 
-        if (Document is null) Replace(edit["default"]![string.Empty]!.DeepClone().AsObject());
-        var outerFirst = edit.Part("default").Where(given => given.Pointer.Length > 0).OrderBy(given => given.Pointer.Length);
-        return WriteEach(outerFirst, (parent, name, value) => parent.ContainsKey(name) ? null : Set(parent, name, value))
-            ?? WriteEach(edit.Part("set"), Set)
-            ?? WriteEach(edit.Part("remove"), (parent, name, _) => Remove(parent, name))
-            ?? WriteEach(edit.Part("increment"), (parent, name, value) => Increment(parent, name, value!, checksGuards))
-            ?? WriteEach(edit.Part("append"), Append);
+        if (Document is null) Replace(edit.Initial!.DeepClone().AsObject());
+        var outerFirst = edit.MemberDefaults.OrderBy(given => given.Pointer.Length);
+        return WriteEach(outerFirst, (parent, name, step) => parent.ContainsKey(name) ? null : Set(parent, name, step.Value))
+            ?? WriteEach(edit.Part(EditKind.Set), (parent, name, step) => Set(parent, name, step.Value))
+            ?? WriteEach(edit.Part(EditKind.Remove), (parent, name, _) => Remove(parent, name))
+            ?? WriteEach(edit.Part(EditKind.Increment), (parent, name, step) => Increment(parent, name, step, checksGuards))
+            ?? WriteEach(edit.Part(EditKind.Append), (parent, name, step) => Append(parent, name, step.Value));
     }
 
-    private string? FindUnexpected(JsonObject edit)
+    private string? FindUnexpected(ParsedEdit edit)
     {
-        foreach (var (pointer, expected) in edit.Part("expect"))
+        foreach (var guard in edit.Part(EditKind.Expect))
         {
-            if (!TryFind(EditParts.NamesOf(pointer), out var found) || !JsonNode.DeepEquals(found, expected)) return pointer;
+            if (!TryFind(guard.Names(), out var found) || !JsonNode.DeepEquals(found, guard.Value)) return guard.Pointer;
         }
 
-        return edit.Part("expect_missing").FirstOrDefault(guard => TryFind(EditParts.NamesOf(guard.Pointer), out _)).Pointer;
+        return edit.Part(EditKind.ExpectMissing).FirstOrDefault(guard => TryFind(guard.Names(), out _))?.Pointer;
     }
 
     private bool TryFind(ReadOnlySpan<string> names, out JsonNode? found)
@@ -82,15 +83,15 @@ internal sealed class DocumentDraft(JsonObject? document)
         return Document is not null;
     }
 
-    private Refusal? WriteEach(IEnumerable<(string Pointer, JsonNode? Value)> part, MemberWrite write)
+    private Refusal? WriteEach(IEnumerable<EditStep> part, MemberWrite write)
     {
-        foreach (var (pointer, value) in part)
+        foreach (var step in part)
         {
-            var names = EditParts.NamesOf(pointer);
+            var names = step.Names();
             var refusal = TryFind(names.AsSpan(..^1), out var found) && found is JsonObject parent
-                ? write(parent, names[^1], value)
+                ? write(parent, names[^1], step)
                 : new Refusal(Problem.DocumentMismatch, "has no object around it");
-            if (refusal is not null) return refusal with { Message = $"'{pointer}' {refusal.Message}." };
+            if (refusal is not null) return refusal with { Message = $"'{step.Pointer}' {refusal.Message}." };
         }
 
         return null;
@@ -113,14 +114,14 @@ internal sealed class DocumentDraft(JsonObject? document)
         return null;
     }
 
-    private Refusal? Increment(JsonObject parent, string name, JsonNode increment, bool checksGuards)
+    private Refusal? Increment(JsonObject parent, string name, EditStep increment, bool checksGuards)
     {
         long start = 0;
         if (parent.TryGetPropertyValue(name, out var found) && !(found is JsonValue number && number.TryGetValue(out start)))
             return new Refusal(Problem.DocumentMismatch, "is not an integer");
 
-        var result = (Int128)start + EditParts.AmountOf(increment);
-        if (checksGuards && increment is JsonObject && (long?)increment["at_least"] is { } least && result < least)
+        var result = (Int128)start + increment.By;
+        if (checksGuards && increment.AtLeast is { } least && result < least)
             return new Refusal(Problem.GuardFailed, string.Create(CultureInfo.InvariantCulture, $"would be {result}, less than {least}"));
         if (result < long.MinValue || result > long.MaxValue) return new Refusal("counter-overflow", "would not fit into 64 bits");
         return Set(parent, name, (long)result);

@@ -1,5 +1,5 @@
-using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Client.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -12,28 +12,29 @@ internal static class StepSummary
     {
         if (steps.Any(step => step.Kind != StepKind.Edit)) return null;
 
-        var edits = steps.Select(step => step.Parse()).ToList();
-        if (edits.Exists(edit => edit.ContainsKey("remove") || edit.Part("default").Any(given => given.Pointer.Length > 0))) return null;
-        if (!edits[0].MayCreate() && edits.Exists(EditParts.MayCreate)) return null;
+        var edits = steps.Select(step => new ParsedEdit(step)).ToList();
+        if (edits.Exists(edit => edit.Part(EditKind.Remove).Any() || edit.MemberDefaults.Any())) return null;
+        if (edits[0].Initial is null && edits.Exists(edit => edit.Initial is not null)) return null;
 
         var summary = new DocumentSteps();
-        foreach (var (pointer, initial) in edits[0].Part("default")) summary.Default(pointer, initial!);
-        foreach (var values in ByPointer(edits, "set")) summary.Set(values.Key, values.Last());
-        foreach (var (pointer, elements) in edits.SelectMany(edit => edit.Part("append")))
+        if (edits[0].Initial is { } initial) summary.Default(string.Empty, initial);
+        foreach (var sets in ByPointer(edits, EditKind.Set)) summary.Set(sets.Key, sets.Last().Value);
+        foreach (var append in edits.SelectMany(edit => edit.Part(EditKind.Append)))
         {
-            foreach (var element in elements!.AsArray()) summary.Append(pointer, element);
+            foreach (var element in append.Value!.AsArray()) summary.Append(append.Pointer, element);
         }
 
-        foreach (var increments in ByPointer(edits, "increment"))
+        foreach (var increments in ByPointer(edits, EditKind.Increment))
         {
-            var sum = increments.Sum(increment => (decimal)EditParts.AmountOf(increment!));
+            var sum = increments.Sum(increment => (decimal)increment.By);
             if (sum is < long.MinValue or > long.MaxValue) return null;
             summary.Increment(increments.Key, (long)sum, atLeast: null);
         }
 
-        return summary.Json.FindOverlap() is null ? Step.Edit(steps[0].Key, summary.Json) : null;
+        var whole = Step.Edit(steps[0].Key, summary.Json);
+        return new ParsedEdit(whole).FindOverlap() is null ? whole : null;
     }
 
-    private static ILookup<string, JsonNode?> ByPointer(List<JsonObject> edits, string part) =>
-        edits.SelectMany(edit => edit.Part(part)).ToLookup(write => write.Pointer, write => write.Value, StringComparer.Ordinal);
+    private static ILookup<string, EditStep> ByPointer(List<ParsedEdit> edits, EditKind kind) =>
+        edits.SelectMany(edit => edit.Part(kind)).ToLookup(write => write.Pointer, StringComparer.Ordinal);
 }

@@ -1,82 +1,74 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using GossipCluster.Client.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Node.Http.Data.Types;
 
 /// <summary>Reads one operation on a document, and arranges its changes as a tree of steps.</summary>
-/// <remarks>
-/// <code>
-/// {"set":{"/address/zip":"123"}, "remove":["/note"], "increment":{"/views":1, "/stock":{"by":-2,"at_least":0}},
-///  "append":{"/tags":["new"]}, "default":{"/address":{}}, "expect":{"/state":"open"}, "expect_missing":["/paid"]}
-/// </code>
-/// </remarks>
-internal sealed class DocumentEdit
+internal sealed class DocumentEdit : EditReader<OperationParser>
 {
     private readonly List<Change> _changes = [];
     private readonly List<Expectation> _expected = [];
-
-    /// <summary>Takes a pointer. If it has a value, the parser is at that.</summary>
-    private delegate void PointerReader(ref OperationParser parser, JsonPointer place);
+    private JsonPointer _place;
 
     public Operation Read(ref OperationParser parser)
     {
         parser.BeginObject(DataType.Document);
-        while (parser.NextMember(out var name))
-        {
-            if (name.SequenceEqual("put"u8)) Set(ref parser, JsonPointer.Root);
-            else if (name.SequenceEqual("patch"u8)) Add(ref parser, JsonPointer.Root, DocumentValues.ReadRoot(ref parser, isPatch: true));
-            else if (name.SequenceEqual("set"u8)) ReadObject(ref parser, "set", Set);
-            else if (name.SequenceEqual("remove"u8)) ReadArray(ref parser, "remove", Remove);
-            else if (name.SequenceEqual("increment"u8)) ReadObject(ref parser, "increment", Increment);
-            else if (name.SequenceEqual("append"u8)) ReadObject(ref parser, "append", Append);
-            else if (name.SequenceEqual("default"u8)) ReadObject(ref parser, "default", Default);
-            else if (name.SequenceEqual("expect"u8)) ReadObject(ref parser, "expect", Expect);
-            else if (name.SequenceEqual("expect_missing"u8)) ReadArray(ref parser, "expect_missing", ExpectMissing);
-            else if (name.SequenceEqual("context"u8)) parser.Context();
-            else parser.Fail(DocumentRefusals.UnknownPart(name));
-        }
-
+        ReadParts(ref parser);
         SortDisjoint(ref parser);
         if (parser.HasFailed) return Operation.Delete.Instance;
         return new Operation.EditDocument(StepOf(CollectionsMarshal.AsSpan(_changes), level: 0)) { Expect = _expected };
     }
 
-    private static void ReadObject(ref OperationParser parser, string part, PointerReader read)
+    protected override void TakeRoot() => _place = JsonPointer.Root;
+
+    protected override void TakePointer(ref OperationParser json) => _place = JsonPointer.Read(ref json);
+
+    protected override void TakeStep(ref OperationParser json, EditPart part)
     {
-        if (parser.Token != JsonTokenType.StartObject)
-            parser.Fail(DocumentRefusals.BadEdit($"{part} takes an object whose names are pointers"));
-        while (parser.Next() && parser.Token != JsonTokenType.EndObject)
-        {
-            var place = JsonPointer.Read(ref parser);
-            if (parser.Next()) read(ref parser, place);
-        }
+        var names = _place.Names;
+        if (part.Kind == EditKind.Expect) _expected.Add(new Expectation(names, DocumentValues.ReadText(ref json, names.Length)));
+        else if (part.Kind == EditKind.ExpectMissing) _expected.Add(new Expectation(names, Json: default));
+        else Add(ref json, ReadStep(ref json, part.Kind, names.Length));
     }
 
-    private static void ReadArray(ref OperationParser parser, string part, PointerReader read)
+    protected override void TakeIncrement(ref OperationParser json, EditPart part, long by, long? atLeast) =>
+        Add(ref json, new DocumentStep.Increment(by) { AtLeast = atLeast });
+
+    protected override void TakeUnknown(ref OperationParser json, scoped ReadOnlySpan<byte> name)
     {
-        var isArray = parser.Token == JsonTokenType.StartArray;
-        while (isArray && parser.Next() && parser.Token == JsonTokenType.String) read(ref parser, JsonPointer.Read(ref parser));
-        if (parser.Token != JsonTokenType.EndArray) parser.Fail(DocumentRefusals.BadEdit($"{part} takes an array of pointers"));
+        if (name.SequenceEqual("context"u8)) json.Context();
+        else json.Fail(DocumentRefusals.UnknownPart(name));
     }
 
-    private static DocumentStep.Increment? IncrementOf(ref OperationParser parser)
-    {
-        if (parser.TryInt64(out var number)) return new DocumentStep.Increment(number);
-        if (parser.Token != JsonTokenType.StartObject) return null;
+    protected override void TakeFault(
+        ref OperationParser json, EditPart part, EditFault fault, scoped ReadOnlySpan<byte> member = default) =>
+        json.Fail(DocumentRefusals.Malformed(part, fault));
 
-        long? by = null;
-        long? atLeast = null;
-        while (parser.NextMember(out var name))
+    private static DocumentStep ReadStep(ref OperationParser parser, EditKind kind, int depth) => kind switch
+    {
+        EditKind.Put or EditKind.Set => DocumentValues.ReadStep(ref parser, depth, isPatch: false),
+        EditKind.Patch => DocumentValues.ReadStep(ref parser, depth, isPatch: true),
+        EditKind.Default => new DocumentStep.Default(DocumentValues.ReadStep(ref parser, depth, isPatch: false), Then: null),
+        EditKind.Remove => new DocumentStep.Remove(),
+        EditKind.Append => new DocumentStep.Append(ReadElements(ref parser, depth)),
+        _ => throw new UnreachableException($"No step for {kind}."),
+    };
+
+    private static List<ReadOnlyMemory<byte>> ReadElements(ref OperationParser parser, int depth)
+    {
+        List<ReadOnlyMemory<byte>> elements = [];
+        DocumentValues.CheckDepth(ref parser, depth);
+        while (parser.Next() && parser.Token != JsonTokenType.EndArray)
         {
-            if (!parser.TryInt64(out number)) return null;
-            if (name.SequenceEqual("by"u8) && by is null) by = number;
-            else if (name.SequenceEqual("at_least"u8) && atLeast is null) atLeast = number;
-            else return null;
+            parser.Count();
+            elements.Add(DocumentValues.ReadText(ref parser, depth + 1));
         }
 
-        return by is { } amount ? new DocumentStep.Increment(amount) { AtLeast = atLeast } : null;
+        return elements;
     }
 
     /// <summary>The step for sorted changes whose pointers are equal up to this level.</summary>
@@ -103,48 +95,10 @@ internal sealed class DocumentEdit
         return new DocumentStep.Enter(members);
     }
 
-    private void Set(ref OperationParser parser, JsonPointer place) =>
-        Add(ref parser, place, DocumentValues.ReadStep(ref parser, place.Names.Length, isPatch: false));
-
-    private void Default(ref OperationParser parser, JsonPointer place)
+    private void Add(ref OperationParser parser, DocumentStep step)
     {
-        var initial = DocumentValues.ReadStep(ref parser, place.Names.Length, isPatch: false);
-        Add(ref parser, place, new DocumentStep.Default(initial, Then: null));
-    }
-
-    private void Remove(ref OperationParser parser, JsonPointer place) => Add(ref parser, place, new DocumentStep.Remove());
-
-    private void Increment(ref OperationParser parser, JsonPointer place)
-    {
-        if (IncrementOf(ref parser) is { } increment) Add(ref parser, place, increment);
-        else parser.Fail(DocumentRefusals.BadIncrement);
-    }
-
-    private void Append(ref OperationParser parser, JsonPointer place)
-    {
-        if (parser.Token != JsonTokenType.StartArray)
-            parser.Fail(DocumentRefusals.BadEdit("append takes an array of new elements for each pointer"));
-
-        List<ReadOnlyMemory<byte>> elements = [];
-        DocumentValues.CheckDepth(ref parser, place.Names.Length);
-        while (parser.Next() && parser.Token != JsonTokenType.EndArray)
-        {
-            parser.Count();
-            elements.Add(DocumentValues.ReadText(ref parser, place.Names.Length + 1));
-        }
-
-        Add(ref parser, place, new DocumentStep.Append(elements));
-    }
-
-    private void Expect(ref OperationParser parser, JsonPointer place) =>
-        _expected.Add(new Expectation(place.Names, DocumentValues.ReadText(ref parser, place.Names.Length)));
-
-    private void ExpectMissing(ref OperationParser parser, JsonPointer place) => _expected.Add(new Expectation(place.Names, Json: default));
-
-    private void Add(ref OperationParser parser, JsonPointer place, DocumentStep step)
-    {
-        if (place.Names is [] && step is not (DocumentStep.OnMembers or DocumentStep.Default)) parser.Fail(DocumentRefusals.NoMember);
-        _changes.Add(new Change(place, step));
+        if (_place.Names is [] && step is not (DocumentStep.OnMembers or DocumentStep.Default)) parser.Fail(DocumentRefusals.NoMember);
+        _changes.Add(new Change(_place, step));
     }
 
     private void SortDisjoint(ref OperationParser parser)

@@ -1,11 +1,12 @@
 using System.Text.Json;
+using GossipCluster.Client.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data.Types;
 
-/// <summary><c>{"put":{…}}</c>, <c>{"patch":{…}}</c>, or changes at pointers: see <see cref="DocumentEdit"/>.</summary>
+/// <summary><c>{"put":{…}}</c>, <c>{"patch":{…}}</c>, or changes at pointers: see <see cref="EditGrammar"/>.</summary>
 internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
 {
     public override bool CanBeField => false;
@@ -19,7 +20,7 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
     {
         var reader = new Utf8JsonReader(operation, options);
         var count = 0;
-        var isAppend = false;
+        var hasElements = false;
         var hasPointers = false;
         while (reader.Read())
         {
@@ -27,8 +28,9 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
             if (isName && reader.CurrentDepth == 1)
             {
                 // A name with escapes may be that of any part.
-                isAppend = reader.ValueIsEscaped || reader.ValueSpan.SequenceEqual("append"u8);
-                hasPointers = !reader.ValueSpan.SequenceEqual("put"u8) && !reader.ValueSpan.SequenceEqual("patch"u8);
+                var shape = EditGrammar.Find(reader.ValueSpan)?.Shape;
+                hasElements = reader.ValueIsEscaped || shape == EditShape.Elements;
+                hasPointers = shape != EditShape.Document;
             }
             else if (isName)
             {
@@ -37,7 +39,7 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
             else if (reader.TokenType == JsonTokenType.StartArray)
             {
                 var arePointers = reader.CurrentDepth == 1;
-                if (arePointers || isAppend) count += CountElements(ref reader, arePointers);
+                if (arePointers || hasElements) count += CountElements(ref reader, arePointers);
                 else reader.Skip();
             }
         }

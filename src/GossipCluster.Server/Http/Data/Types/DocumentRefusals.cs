@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Client.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Node.Http.Messages;
 
@@ -17,16 +18,21 @@ internal static class DocumentRefusals
     public static Refusal NotAlone { get; } =
         BadEdit("a put or patch changes the whole document, so it cannot be combined with other changes");
 
-    public static Refusal BadIncrement { get; } =
-        BadEdit("""an increment is a 64-bit integer, or an object such as {"by":-2,"at_least":0}""");
-
     public static Refusal NoMember { get; } =
         new(400, "bad-pointer", "The empty pointer names the whole document. Name a member, such as \"/views\".");
 
     public static Refusal BadEdit(string why) => Refusal.BadOperation(DataType.Document, $"{why}.");
 
+    public static Refusal Malformed(EditPart part, EditFault fault) => BadEdit(fault switch
+    {
+        EditFault.NoObject => $"{part.Name} takes an object whose names are pointers",
+        EditFault.NoArray or EditFault.NoPointer => $"{part.Name} takes an array of pointers",
+        EditFault.NoElements => $"{part.Name} takes an array of new elements for each pointer",
+        _ => """an increment is a 64-bit integer, or an object such as {"by":-2,"at_least":0}""",
+    });
+
     public static Refusal UnknownPart(ReadOnlySpan<byte> name) =>
-        BadEdit($"{Quote(name)} is none of put, patch, set, remove, increment, append, default, expect and expect_missing");
+        BadEdit($"{Quote(name)} is none of {EditGrammar.Names}");
 
     public static Refusal DuplicateName(ReadOnlySpan<byte> name) =>
         new(400, "bad-document", $"An object has the member {Quote(name)} twice.");

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using GossipCluster.Client.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Messages;
@@ -13,7 +14,7 @@ namespace GossipCluster.Node.Http.Data.Types;
 /// and names without escapes are slices of the body, so the body must not change afterwards. Members may come in any order. <c>add</c>, <c>remove</c>
 /// and <c>update</c> may occur several times; their contents are combined.
 /// </remarks>
-internal ref struct OperationParser
+internal ref struct OperationParser : IJsonTokens
 {
     // Each map takes two levels of JSON. A set in the innermost map takes two more.
     private const int JsonDepthMax = (2 * OperationLimits.DepthMax) + 8;

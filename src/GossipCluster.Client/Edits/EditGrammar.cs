@@ -1,0 +1,74 @@
+using System.Text;
+
+namespace GossipCluster.Client.Edits;
+
+/// <summary>What a step of an edit does.</summary>
+internal enum EditKind
+{
+    Put,
+    Patch,
+    Set,
+    Remove,
+    Increment,
+    Append,
+    Default,
+    Expect,
+    ExpectMissing,
+}
+
+/// <summary>How a part of an edit lists its steps.</summary>
+internal enum EditShape
+{
+    /// <summary>One value for the whole document.</summary>
+    Document,
+
+    /// <summary><c>["/note"]</c></summary>
+    Pointers,
+
+    /// <summary><c>{"/address/zip":"123"}</c></summary>
+    Values,
+
+    /// <summary><c>{"/views":1, "/stock":{"by":-2,"at_least":0}}</c></summary>
+    Amounts,
+
+    /// <summary><c>{"/tags":["new"]}</c></summary>
+    Elements,
+}
+
+/// <summary>A member of an edit. It has all steps of one kind.</summary>
+internal sealed record EditPart(EditKind Kind, string Name, EditShape Shape);
+
+/// <summary>The JSON of an edit of a document, such as <c>{"set":{"/note":"x"},"remove":["/box"]}</c>.</summary>
+internal static class EditGrammar
+{
+    public const string By = "by";
+    public const string AtLeast = "at_least";
+
+    private static readonly EditPart[] Parts =
+    [
+        new(EditKind.Put, "put", EditShape.Document),
+        new(EditKind.Patch, "patch", EditShape.Document),
+        new(EditKind.Set, "set", EditShape.Values),
+        new(EditKind.Remove, "remove", EditShape.Pointers),
+        new(EditKind.Increment, "increment", EditShape.Amounts),
+        new(EditKind.Append, "append", EditShape.Elements),
+        new(EditKind.Default, "default", EditShape.Values),
+        new(EditKind.Expect, "expect", EditShape.Values),
+        new(EditKind.ExpectMissing, "expect_missing", EditShape.Pointers),
+    ];
+
+    /// <summary>The names of all parts, as part of a sentence.</summary>
+    public static string Names => $"{string.Join(", ", Parts[..^1].Select(part => part.Name))} and {Parts[^1].Name}";
+
+    public static string NameOf(EditKind kind) => Parts.First(part => part.Kind == kind).Name;
+
+    public static EditPart? Find(ReadOnlySpan<byte> name)
+    {
+        foreach (var part in Parts)
+        {
+            if (Ascii.Equals(name, part.Name)) return part;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
+using GossipCluster.Client.Edits;
+using static GossipCluster.Extensions.Devices.StepChecks;
+
+namespace GossipCluster.Extensions.Devices;
+
+/// <summary>Lists what the edit of one document writes. Guards write nothing, so only the node checks them.</summary>
+/// <param name="key">The document.</param>
+/// <param name="put">The kind of a step that sets the whole document.</param>
+/// <param name="steps">Receives the steps.</param>
+internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineStep> steps) : EditReader<JsonTokens>
+{
+    private string _path = string.Empty;
+
+    private bool IsFull => steps.Count > StepsMax;
+
+    /// <exception cref="JsonException">The edit is malformed.</exception>
+    public void Read(JsonElement edit)
+    {
+        var json = new JsonTokens(JsonMarshal.GetRawUtf8Value(edit), DepthMax);
+        ReadParts(ref json);
+    }
+
+    protected override void TakeRoot() => _path = string.Empty;
+
+    protected override void TakePointer(ref JsonTokens json) => _path = json.Reader.GetString()!;
+
+    protected override void TakeStep(ref JsonTokens json, EditPart part)
+    {
+        if (IsGuard(part))
+        {
+            json.Reader.Skip();
+            return;
+        }
+
+        var kind = KindOf(part);
+        if (kind is OfflineStepKind.Create or OfflineStepKind.Replace or OfflineStepKind.Patch)
+            Require(json.Token == JsonTokenType.StartObject, key, "needs an object as its document or patch");
+        else
+            RequirePointer();
+
+        if (IsFull) json.Reader.Skip();
+        else Add(kind, part.Shape == EditShape.Pointers ? default : JsonElement.ParseValue(ref json.Reader));
+    }
+
+    protected override void TakeIncrement(ref JsonTokens json, EditPart part, long by, long? atLeast)
+    {
+        RequirePointer();
+        if (!IsFull) Add(KindOf(part), JsonElement.Parse(by.ToString(CultureInfo.InvariantCulture)));
+    }
+
+    protected override void TakeUnknown(ref JsonTokens json, scoped ReadOnlySpan<byte> name) =>
+        throw Unknown(Encoding.UTF8.GetString(name));
+
+    protected override void TakeFault(ref JsonTokens json, EditPart part, EditFault fault, scoped ReadOnlySpan<byte> member = default)
+    {
+        if (IsGuard(part) || fault == EditFault.BadMinimum)
+        {
+            json.Reader.Skip();
+            return;
+        }
+
+        if (fault is EditFault.NoElements or EditFault.BadAmount) RequirePointer();
+        throw fault switch
+        {
+            EditFault.NoObject => Malformed(part.Name, "must be an object"),
+            EditFault.NoArray => Malformed(part.Name, "must be an array"),
+            EditFault.NoPointer => Malformed(part.Name, "must list strings"),
+            EditFault.NoElements => Malformed(_path, "needs an array of the elements to append"),
+            EditFault.MissingAmount => Malformed(EditGrammar.By, "is missing in an increment"),
+            EditFault.ExtraMember => Malformed(Encoding.UTF8.GetString(member), "is unknown. An increment can have by and at_least"),
+            _ => Malformed(_path, "needs a 64-bit integer as its increment"),
+        };
+    }
+
+    private static bool IsGuard(EditPart part) => part.Kind is EditKind.Expect or EditKind.ExpectMissing;
+
+    private static JsonException Unknown(string name) =>
+        Malformed(name, "is unknown. An op can have put, patch, set, default, remove, increment, append, expect and expect_missing");
+
+    /// <summary>A new part of the grammar is refused until it is listed here, because the rules of applications do not know it.</summary>
+    private OfflineStepKind KindOf(EditPart part) => part.Kind switch
+    {
+        EditKind.Put or EditKind.Set => _path is [] ? put : OfflineStepKind.Set,
+        EditKind.Default => _path is [] ? OfflineStepKind.Create : OfflineStepKind.Default,
+        EditKind.Patch => OfflineStepKind.Patch,
+        EditKind.Remove => OfflineStepKind.Remove,
+        EditKind.Increment => OfflineStepKind.Increment,
+        EditKind.Append => OfflineStepKind.Append,
+        _ => throw Unknown(part.Name),
+    };
+
+    private void RequirePointer() => Require(_path.StartsWith('/'), _path, "must start with a slash, because it is a JSON pointer");
+
+    private void Add(OfflineStepKind kind, JsonElement value) =>
+        steps.Add(new OfflineStep { Key = key, Kind = kind, Path = _path, Value = value });
+}
