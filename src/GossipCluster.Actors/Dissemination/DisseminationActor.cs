@@ -15,31 +15,29 @@ namespace GossipCluster.Actors.Dissemination;
 /// <code>
 ///   Publish --> | Disseminator | -- Send --> links ... links -- Delivered --> | Disseminator | -- Deliver --> Received, to listeners
 /// </code>
-/// With the route "pub-sub" a broadcast goes through the mediator of DistributedPubSub, and over links to nodes that it does not reach.
+/// A broadcast goes through the <see cref="PubSubTopic"/>, and over links to nodes that it does not reach.
 /// The members are the nodes whose facts are known. A node is suspected as soon as its link is down. The state of <see cref="Disseminator"/> survives a restart of the actor,
 /// because its message ids must not start again.
 /// </remarks>
 internal sealed class DisseminationActor : ReceiveActor, IWithTimers
 {
-    // On the wire: nodes of every version subscribe to it.
-    private const string Topic = "gossip-news";
-
     private readonly ILoggingAdapter _log = Context.GetLogger();
     private readonly Disseminator _disseminator;
     private readonly IActorRef _links;
-    private readonly IActorRef _mediator;
-    private readonly Func<IEnumerable<NodeName>> _reachedByMediator;
+    private readonly PubSubTopic _topic;
     private readonly Dictionary<UpdateKind, List<IActorRef>> _listeners;
     private readonly DisseminationMetrics _metrics;
     private MemberList _members = MemberList.Empty;
     private TimeSpan _dueAt = TimeSpan.MaxValue;
 
     public DisseminationActor(
-        Disseminator disseminator, IActorRef links, IActorRef mediator, Func<IEnumerable<NodeName>> reachedByMediator,
-        Dictionary<UpdateKind, List<IActorRef>> listeners)
+        Disseminator disseminator, IActorRef links, PubSubTopic topic, Dictionary<UpdateKind, List<IActorRef>> listeners)
     {
-        _reachedByMediator = reachedByMediator;
-        (_disseminator, _links, _mediator, _listeners, _metrics) = (disseminator, links, mediator, listeners, new DisseminationMetrics(disseminator.Counters));
+        _disseminator = disseminator;
+        _links = links;
+        _topic = topic;
+        _listeners = listeners;
+        _metrics = new DisseminationMetrics(disseminator.Counters);
 
         Receive<DisseminationProtocol.Publish>(Publish);
         Receive<DisseminationProtocol.Listen>(Listen);
@@ -59,22 +57,22 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     /// <param name="start">The incarnation, the same as in the node's facts.</param>
     /// <param name="options">The route and the intervals.</param>
     /// <param name="links">Receives <see cref="LinkProtocol.Subscribe"/> and <see cref="LinkProtocol.Send"/>.</param>
-    /// <param name="mediator">Of DistributedPubSub, for the route "pub-sub"; else nobody.</param>
+    /// <param name="mediator">Starts the mediator of DistributedPubSub, or returns the running one.</param>
     /// <param name="reachedByMediator">Lists the nodes in the Akka.Cluster of this node; null if the mediator reaches none.</param>
     public static Props CreateProps(
-        NodeName self, long start, DisseminationSettings options, IActorRef links, IActorRef mediator,
+        NodeName self, long start, DisseminationSettings options, IActorRef links, Func<IActorRef> mediator,
         Func<IEnumerable<NodeName>>? reachedByMediator = null)
     {
-        var reached = reachedByMediator ?? (() => []);
+        var topic = new PubSubTopic(options.Route == DisseminationRoute.PubSub, mediator, reachedByMediator ?? (() => []));
         var disseminator = new Disseminator(options.Route, new PeerId(self, (ulong)start), options.ExchangeInterval, new Random());
         var listeners = new Dictionary<UpdateKind, List<IActorRef>>();
-        return Props.Create(() => new DisseminationActor(disseminator, links, mediator, reached, listeners));
+        return Props.Create(() => new DisseminationActor(disseminator, links, topic, listeners));
     }
 
     protected override void PreStart()
     {
         _links.Tell(new LinkProtocol.Subscribe(MessageKind.Dissemination, Self));
-        if (!_mediator.IsNobody()) _mediator.Tell(new Subscribe(Topic, Self));
+        _topic.Start(Self);
         WakeWhenDue();
     }
 
@@ -85,7 +83,9 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
         var payload = new byte[1 + update.Body.Length];
         payload[0] = (byte)update.Kind;
         update.Body.CopyTo(payload.AsMemory(1));
-        Carry(_disseminator.Publish(payload, NodeClock.Now));
+
+        // Load reports are only shown to operators. Nodes decide by all other updates.
+        Carry(_disseminator.Publish(payload, NodeClock.Now, canWait: update.Kind == UpdateKind.Load));
     }
 
     private void Listen(DisseminationProtocol.Listen listen)
@@ -109,7 +109,8 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     private void Take(UpdateBroadcast update)
     {
         if (!DisseminationWire.TryRead(update.Bytes, out var envelope, out var error)) _log.Debug("Refused a broadcast: {Error}", error);
-        else if (envelope.From.Node != _disseminator.Self.Node) Carry(_disseminator.Receive(envelope with { To = _disseminator.Self }, NodeClock.Now));
+        else if (envelope.From.Node != _disseminator.Self.Node && _topic.Accept(envelope.From, _members))
+            Carry(_disseminator.Receive(envelope with { To = _disseminator.Self }, NodeClock.Now));
     }
 
     private void Suspect(LinkProtocol.ReachabilityChanged changed)
@@ -156,12 +157,11 @@ internal sealed class DisseminationActor : ReceiveActor, IWithTimers
     private void Send(PeerId to, DisseminationMessage message) =>
         _links.Tell(new LinkProtocol.Send(to.Node, MessageKind.Dissemination, Lane.Foreground, BytesOf(to, message)));
 
-    /// <summary>Akka.Cluster admits no restarted node while another member is dead.</summary>
     private void Broadcast(DisseminationMessage message)
     {
-        _mediator.Tell(new Publish(Topic, new UpdateBroadcast(BytesOf(_disseminator.Self, message))));
-        var reached = _reachedByMediator().Append(_disseminator.Self.Node).ToHashSet();
-        foreach (var peer in _members.Peers.Where(peer => !reached.Contains(peer.Node))) Send(peer, message);
+        var update = new UpdateBroadcast(BytesOf(_disseminator.Self, message));
+        var missed = _topic.Publish(update, _members, Self);
+        foreach (var peer in missed.Where(peer => peer.Node != _disseminator.Self.Node)) Send(peer, message);
     }
 
     private byte[] BytesOf(PeerId to, DisseminationMessage message)

@@ -16,7 +16,6 @@ using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Dissemination;
 using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Hosting;
@@ -168,7 +167,8 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
 
     private void BeginMetadata(StorageProtocol.Recovered recovered, long incarnation)
     {
-        var mediator = _parts.Dissemination.Route == DisseminationRoute.PubSub ? DistributedPubSub.Get(Context.System).Mediator : ActorRefs.Nobody;
+        var system = Context.System;
+        var mediator = () => DistributedPubSub.Get(system).Mediator;
         var akka = Akka.Cluster.Cluster.Get(Context.System);
         var disseminator = StartPart(
             DisseminationActor.CreateProps(_self, incarnation, _parts.Dissemination, _links, mediator, () => MemberRoles.NodesUpIn(akka)),

@@ -1,3 +1,5 @@
+using Akka.Event;
+
 namespace GossipCluster.Actors.Links;
 
 /// <summary>What one node's links send to another's: a head (<see cref="FrameHead"/>) and messages, as flat bytes.</summary>
@@ -5,4 +7,4 @@ namespace GossipCluster.Actors.Links;
 public sealed record LinkFrame(byte[] Bytes);
 
 /// <summary>A metadata update or load report that DistributedPubSub carries to all nodes: the bytes of a <see cref="Core.Cluster.Dissemination.DisseminationEnvelope"/>.</summary>
-public sealed record UpdateBroadcast(byte[] Bytes);
+public sealed record UpdateBroadcast(byte[] Bytes) : IDeadLetterSuppression;

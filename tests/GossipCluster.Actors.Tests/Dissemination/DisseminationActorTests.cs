@@ -11,6 +11,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Dissemination;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Tests.Dissemination;
 
@@ -28,6 +29,7 @@ public sealed class DisseminationActorTests : TestKit
     }
 
     [Theory(DisplayName = "An update from any node reaches all others once, by each route")]
+    [InlineData(DisseminationRoute.Auto)]
     [InlineData(DisseminationRoute.Direct)]
     [InlineData(DisseminationRoute.PubSub)]
     [InlineData(DisseminationRoute.Cooperative)]
@@ -54,7 +56,7 @@ public sealed class DisseminationActorTests : TestKit
     {
         var links = CreateTestProbe();
         var settings = new DisseminationSettings { Route = DisseminationRoute.PubSub, ExchangeInterval = TimeSpan.FromHours(1) };
-        var node = Sys.ActorOf(DisseminationActor.CreateProps(Names[0], Start, settings, links, CreateTestProbe(), () => Names[..^1]));
+        var node = Sys.ActorOf(DisseminationActor.CreateProps(Names[0], Start, settings, links, () => TestActor, () => Names[..^1]));
         await links.ExpectMsgAsync<LinkProtocol.Subscribe>(TimeSpan.FromSeconds(20));
         node.Tell(new ViewChanged(ViewOf(Names[0])));
 
@@ -65,6 +67,36 @@ public sealed class DisseminationActorTests : TestKit
 
         static bool IsUpdate(LinkProtocol.Send send) =>
             DisseminationWire.TryRead(send.Body.Span, out var envelope, out _) && envelope.Message is DisseminationMessage.Gossip;
+    }
+
+    [Theory]
+    [InlineData(UpdateKind.Load, true)]
+    [InlineData(UpdateKind.Memory, false)]
+    [InlineData(UpdateKind.Metadata, false)]
+    [InlineData(UpdateKind.Rumours, false)]
+    public async Task By_default_only_load_skips_a_link_and_only_while_pub_sub_works(UpdateKind kind, bool skipsLink)
+    {
+        var links = CreateTestProbe();
+        var settings = new DisseminationSettings { ExchangeInterval = TimeSpan.FromDays(20) };
+        var node = Sys.ActorOf(DisseminationActor.CreateProps(Names[0], Start, settings, links, () => TestActor, () => Names[..^1]));
+        await links.ExpectMsgAsync<LinkProtocol.Subscribe>(TimeSpan.FromSeconds(20));
+        node.Tell(new ViewChanged(ViewOf(Names[0])));
+
+        // The second node publishes. So did an earlier incarnation of the third, and the last node before it left Akka.Cluster.
+        node.Tell(BroadcastOf(new PeerId(Names[1], Start)));
+        node.Tell(BroadcastOf(new PeerId(Names[2], Start - 1)));
+        node.Tell(BroadcastOf(new PeerId(Names[^1], Start)));
+        await AssertSentOverLinksAsync(skipsLink ? Names[2..] : Names[1..]);
+
+        // Nobody has published since.
+        await AssertSentOverLinksAsync(Names[1..]);
+
+        async Task AssertSentOverLinksAsync(NodeName[] expected)
+        {
+            node.Tell(new DisseminationProtocol.Publish(kind, new byte[] { 7 }));
+            var sent = await links.ReceiveNAsync(expected.Length, TimeSpan.FromSeconds(20)).ToListAsync();
+            Assert.Equal(expected.ToHashSet(), sent.Cast<LinkProtocol.Send>().Select(send => send.To).ToHashSet());
+        }
     }
 
     [Fact]
@@ -108,6 +140,15 @@ public sealed class DisseminationActorTests : TestKit
         Assert.Null(PeerFactsValue.Read([3, .. bytes[1..^1]]));
     }
 
+    private static UpdateBroadcast BroadcastOf(PeerId from)
+    {
+        byte[] payload = [(byte)UpdateKind.Load];
+        var gossip = new DisseminationMessage.Gossip(new MessageId(from, 1), TimeSpan.Zero, IsFromDigest: false, payload);
+        var writer = new WireWriter();
+        DisseminationWire.Write(writer, new DisseminationEnvelope(from, from, gossip));
+        return new UpdateBroadcast(writer.ToArray());
+    }
+
     private static ClusterView ViewOf(NodeName self) => new(
         self,
         Ring.Of(Names.Select(name => new RingMember(name)), 64, 1),
@@ -120,8 +161,7 @@ public sealed class DisseminationActorTests : TestKit
         {
             var links = Sys.ActorOf(Props.Create(() => new Hub(name, _disseminators)));
             var settings = new DisseminationSettings { Route = route, ExchangeInterval = TimeSpan.FromMilliseconds(100) };
-            var pubSub = route == DisseminationRoute.PubSub ? mediator : ActorRefs.Nobody;
-            _disseminators[name] = Sys.ActorOf(DisseminationActor.CreateProps(name, Start, settings, links, pubSub, () => Names));
+            _disseminators[name] = Sys.ActorOf(DisseminationActor.CreateProps(name, Start, settings, links, () => mediator, () => Names));
             _listeners[name] = CreateTestProbe();
             _disseminators[name].Tell(new DisseminationProtocol.Listen(UpdateKind.Load, _listeners[name]));
         }

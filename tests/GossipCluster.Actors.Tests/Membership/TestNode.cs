@@ -75,7 +75,7 @@ internal sealed class TestNode : IAsyncDisposable
         var links = System.ActorOf(Props.Create(() => new TestLinksActor(Name, Directory, Silent)), "links");
         var replicator = hasDistributedData ? DistributedData.Get(System).Replicator : null;
         var start = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        var mediator = route == DisseminationRoute.PubSub ? DistributedPubSub.Get(System).Mediator : ActorRefs.Nobody;
+        var mediator = () => DistributedPubSub.Get(System).Mediator;
         var settings = new DisseminationSettings { Route = route, ExchangeInterval = TimeSpan.FromMilliseconds(200) };
         var akka = Akka.Cluster.Cluster.Get(System);
         var disseminator = System.ActorOf(

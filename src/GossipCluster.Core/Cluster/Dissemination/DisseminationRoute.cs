@@ -13,5 +13,6 @@ public enum DisseminationRoute
     Cooperative,
 
     /// <summary><see cref="Direct"/> in a small cluster, and <see cref="Cooperative"/> in a large one.</summary>
+    /// <remarks>A small cluster uses <see cref="PubSub"/> for messages that can wait.</remarks>
     Auto,
 }

@@ -73,7 +73,8 @@ public sealed class Disseminator
     }
 
     /// <summary>Publishes a message of this node to all other nodes. It is not delivered on this node.</summary>
-    public IReadOnlyList<DisseminationEffect> Publish(ReadOnlyMemory<byte> payload, TimeSpan now)
+    /// <remarks>In a small cluster, <see cref="DisseminationRoute.Auto"/> broadcasts a message that <paramref name="canWait"/>.</remarks>
+    public IReadOnlyList<DisseminationEffect> Publish(ReadOnlyMemory<byte> payload, TimeSpan now, bool canWait = false)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(payload.Length, DisseminationWire.PayloadBytesMax, nameof(payload));
         var gossip = new DisseminationMessage.Gossip(new MessageId(Self, ++_published), TimeSpan.Zero, IsFromDigest: false, payload);
@@ -81,7 +82,8 @@ public sealed class Disseminator
         _recent.TryAdd(gossip, now);
         var outbox = new Outbox();
         var hasTree = _route == DisseminationRoute.Cooperative || Views.Active.Any();
-        if (_route == DisseminationRoute.PubSub) outbox.Broadcast(gossip);
+        var prefersBroadcast = canWait && _route == DisseminationRoute.Auto && !IsCooperative && _members.Count > 1;
+        if (_route == DisseminationRoute.PubSub || prefersBroadcast) outbox.Broadcast(gossip);
         else if (hasTree) Tree.Spread(gossip, from: null, now, outbox);
         else foreach (var peer in _members.Peers.Where(peer => peer.Node != Self.Node)) outbox.Send(peer, gossip);
 
