@@ -12,10 +12,6 @@ internal static class DataTypes
     private static readonly CommandArgument Elements = Values("ELEMENT", "The element to add.");
     private static readonly CommandArgument Members = Values("MEMBER", "MEMBER=SCORE, such as ann=1.5 or bob=-inf.");
 
-    /// <summary>The names of all data types.</summary>
-    public static ImmutableArray<string> Names { get; } =
-        ["counter", "set", "gset", "hll", "limit", "map", "register", "flag", "list", "sortedset", "document"];
-
     /// <summary>The data types of the bucket types that a node creates with their first write. It does not list them before.</summary>
     public static ImmutableDictionary<string, string> Offered { get; } =
         ImmutableDictionary<string, string>.Empty.Add("lists", "list").Add("sortedsets", "sortedset").Add("documents", "document");
@@ -53,21 +49,11 @@ internal static class DataTypes
         new(
             "disable", "Disables a flag, or flags in a map. If another client enables a flag at the same time, it stays enabled. Exit code 5: the key does not exist.",
             ["flag"], Fields, (_, _) => Operation.Disable) { IsRemoval = true },
-        DocumentVerb("put", "Sets a whole document.", "The document: a JSON object.", json => DocumentText.OperationOf("put", json)),
-        DocumentVerb(
-            "patch", "Changes some members of a document, and creates it if it is missing.",
-            "A merge patch: an object with the members to change. The value null removes a member.",
-            json => DocumentText.OperationOf("patch", json)),
-        DocumentVerb(
-            "edit", "Sets, removes, increments or appends to members of a document. Exit code 5: it does not exist. 6: a guard failed.",
-            """An operation, such as '{"increment":{"/views":1}}'.""", json => new Operation(DocumentText.ObjectOf(json))),
+        .. DocumentVerbs.All,
     ];
 
-    private static ChangeVerb DocumentVerb(string name, string description, string argument, Func<string, Operation> operation) =>
-        new(name, description, [DocumentText.DataType], new("JSON", argument) { IsRequired = true }, (_, json) => operation(json.Single()))
-        {
-            ChangesMaps = false,
-        };
+    /// <summary>The names of all data types. A map has no commands of its own: those of its fields change it.</summary>
+    public static ImmutableArray<string> Names { get; } = [.. Verbs.SelectMany(verb => verb.Types).Distinct(StringComparer.Ordinal), "map"];
 
     private static SortedSetOperation Scores(IEnumerable<string> pairs)
     {

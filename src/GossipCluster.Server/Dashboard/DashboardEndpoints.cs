@@ -1,4 +1,5 @@
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
@@ -32,10 +33,8 @@ internal static class DashboardEndpoints
     {
         // All addresses in the page are relative, so that it works behind any path prefix.
         if (file is null && http.Request.Path.Value!.EndsWith('/')) return Results.Redirect("../dashboard");
-        using var content = typeof(DashboardEndpoints).Assembly.GetManifestResourceStream($"dashboard/{file ?? "index.html"}");
-        if (content is null || file == "index.html") return Results.NotFound();
-        var bytes = new byte[content.Length];
-        content.ReadExactly(bytes);
+        var bytes = file == "operations.js" ? OperationsModule() : ReadResource(file ?? "index.html");
+        if (bytes is null || file == "index.html") return Results.NotFound();
         var headers = http.Response.Headers;
         (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers.CacheControl) = (Policy, "nosniff", "no-cache");
         var type = Path.GetExtension(file) switch
@@ -46,5 +45,21 @@ internal static class DashboardEndpoints
             _ => "text/html",
         };
         return new Answer(StatusCodes.Status200OK, $"{type}; charset=utf-8", bytes);
+    }
+
+    private static byte[] OperationsModule()
+    {
+        var forms = TypeJson.All.ToDictionary(type => type.Name, type => type.Form, StringComparer.Ordinal);
+        return [.. "export default "u8, .. Answer.Serialize(forms)];
+    }
+
+    private static byte[]? ReadResource(string file)
+    {
+        using var content = typeof(DashboardEndpoints).Assembly.GetManifestResourceStream($"dashboard/{file}");
+        if (content is null) return null;
+
+        var bytes = new byte[content.Length];
+        content.ReadExactly(bytes);
+        return bytes;
     }
 }

@@ -3,6 +3,7 @@ import { keyPath, parseExactly, send, urlOf } from './api.js';
 import * as data from './data.js';
 import { attempt, byId, errorText, h, render } from './dom.js';
 import { byName, duration, now, swatch, time } from './format.js';
+import operations from './operations.js'; // The node generates it from TypeJson.Form.
 import { cut, documentValue, lineOf, redisValue } from './value.js';
 
 const changesMax = 10;
@@ -11,26 +12,8 @@ const valueLengthMax = 600;
 // Large values are read less often.
 const bytesPerSecondMax = 20_000;
 
-// Each function makes the body of a request from the user's text.
-const number = name => text => `{"${name}":${integer(text)}}`;
-const string = name => text => JSON.stringify({ [name]: text });
-const operations = {
-  counter: { Increment: number('increment'), Decrement: number('decrement') },
-  limit: { Increment: number('increment'), Decrement: number('decrement') },
-  set: { Add: string('add'), Remove: string('remove') },
-  gset: { Add: string('add') },
-  hll: { Add: string('add') },
-  list: { Append: text => JSON.stringify({ append: [text] }), Remove: text => JSON.stringify({ remove_all: [text] }) },
-  sortedset: { 'Set a score': text => `{"add_all":[${text}]}`, Remove: text => JSON.stringify({ remove_all: [text] }) },
-  register: { Assign: string('assign') },
-  flag: { Enable: () => '"enable"', Disable: () => '"disable"' },
-  map: { 'Update fields': text => `{"update":${text}}`, 'Remove a field': string('remove') },
-  document: { 'Merge members': text => `{"patch":${text}}`, 'Edit': text => text, 'Replace all': text => `{"put":${text}}` },
-};
-const examples = {
-  'Increment': '1', 'Decrement': '1', 'Set a score': '["ann",1.5]', 'Update fields': '{"name_register":"Ann"}',
-  'Merge members': '{"name":"Ann"}', 'Edit': '{"increment":{"/views":1}}',
-};
+// Each function turns the user's input into JSON.
+const inputs = { integer, text: JSON.stringify, json: text => text };
 
 const form = byId('edit');
 const { operation, value } = form.elements;
@@ -134,21 +117,24 @@ function integer(text) {
 }
 
 function offerOperations(datatype) {
-  operation.replaceChildren(...Object.keys(operations[datatype]).map(name => h('option', {}, name)));
+  operation.replaceChildren(...operations[datatype].map(({ label }) => h('option', {}, label)));
   operation.onchange();
   form.hidden = false;
 }
 
+const chosen = key => operations[key.datatype][operation.selectedIndex];
+const bodyOf = ({ body, input }, text) => body.replace('$', () => inputs[input](text));
+
 operation.onchange = () => {
-  value.disabled = current.datatype === 'flag';
-  value.value = examples[operation.value] ?? '';
+  value.disabled = !chosen(current).input;
+  value.value = chosen(current).example;
 };
 
 form.onsubmit = event => {
   event.preventDefault();
   const key = current;
   attempt('edit-result', async () => {
-    const response = await send('POST', keyPath(key.place, 'datatypes'), { body: operations[key.datatype][operation.value](value.value) });
+    const response = await send('POST', keyPath(key.place, 'datatypes'), { body: bodyOf(chosen(key), value.value) });
     const copies = response.headers.get('GossipCluster-Copies');
     key.readAt = 0;
     show();

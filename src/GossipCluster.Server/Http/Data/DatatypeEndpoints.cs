@@ -28,21 +28,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
     private static readonly string[] WriteParameters =
         ["w", "dw", "pw", "node_confirms", "regions", "n_val", "returnbody", "include_context", "value", "timeout", "ttl"];
     private static readonly (string Name, string Json)[] Operations =
-    [
-        ("counter: increment", """{"increment":5}"""),
-        ("limit: take stock", """{"decrement":3}"""),
-        ("set: add and remove", """{"add_all":["a","b"],"remove":"c"}"""),
-        ("gset or hll: add", """{"add":"a"}"""),
-        ("list: add at the ends", """{"prepend":["a"],"append":["b","c"]}"""),
-        ("sortedset: set scores", """{"add_all":[["ann",1.5],["bob",2]]}"""),
-        ("map: update", """{"update":{"visits_counter":{"increment":1},"tags_set":{"add":"new"},"name_register":"Ann","paid_flag":"enable","address_map":{"update":{"zip_register":"123"}}}}"""),
-        ("map: remove a field", """{"remove":"name_register"}"""),
-        ("document: edit", """{"set":{"/address/zip":"123"},"remove":["/note"],"increment":{"/views":1},"append":{"/tags":["new"]}}"""),
-        ("document: edit with guards", """{"increment":{"/stock":{"by":-2,"at_least":0}},"expect":{"/state":"on sale"}}"""),
-        ("document: put", """{"put":{"customer":"ann"}}"""),
-        ("register: assign", """{"assign":"Ann"}"""),
-        ("flag: enable or disable", "\"enable\""),
-    ];
+        [.. TypeJson.All.SelectMany(type => type.Examples.Select(example => ($"{type.Name}: {example.Name}", example.Json)))];
 
     public void Map(IEndpointRouteBuilder data)
     {

@@ -10,6 +10,14 @@ internal sealed class CounterJson() : TypeJson(DataType.Counter, "counter")
 {
     public override bool HasContext => false;
 
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("increment", """{"increment":5}""")];
+
+    public override IReadOnlyList<FormOperation> Form =>
+    [
+        FormOperation.OfInteger("Increment", """{"increment":$}"""),
+        FormOperation.OfInteger("Decrement", """{"decrement":$}"""),
+    ];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         var start = parser.Start;

@@ -11,6 +11,20 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
 {
     public override bool CanBeField => false;
 
+    public override IReadOnlyList<(string Name, string Json)> Examples =>
+    [
+        ("edit", """{"set":{"/address/zip":"123"},"remove":["/note"],"increment":{"/views":1},"append":{"/tags":["new"]}}"""),
+        ("edit with guards", """{"increment":{"/stock":{"by":-2,"at_least":0}},"expect":{"/state":"on sale"}}"""),
+        ("put", """{"put":{"customer":"ann"}}"""),
+    ];
+
+    public override IReadOnlyList<FormOperation> Form =>
+    [
+        FormOperation.OfJson("Merge members", """{"patch":$}""", """{"name":"Ann"}"""),
+        FormOperation.OfJson("Edit", "$", """{"increment":{"/views":1}}"""),
+        FormOperation.OfJson("Replace all", """{"put":$}"""),
+    ];
+
     /// <summary>Reads a body that is only a document or a merge patch.</summary>
     public static Operation ReadBare(ref OperationParser parser, BodyForm form) =>
         new Operation.EditDocument(DocumentValues.ReadRoot(ref parser, isPatch: form == BodyForm.MergePatch));

@@ -8,6 +8,10 @@ namespace GossipCluster.Node.Http.Data.Types;
 /// <summary><c>"enable"</c> or <c>"disable"</c>. The value is true or false.</summary>
 internal sealed class FlagJson() : TypeJson(DataType.Flag, "flag")
 {
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("enable or disable", "\"enable\"")];
+
+    public override IReadOnlyList<FormOperation> Form => [new("Enable", "\"enable\""), new("Disable", "\"disable\"")];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         var start = parser.Start;

@@ -11,6 +11,14 @@ internal sealed class LimitJson() : TypeJson(DataType.Limit, "limit")
 
     public override bool CanBeField => false;
 
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("take stock", """{"decrement":3}""")];
+
+    public override IReadOnlyList<FormOperation> Form =>
+    [
+        FormOperation.OfInteger("Increment", """{"increment":$}"""),
+        FormOperation.OfInteger("Decrement", """{"decrement":$}"""),
+    ];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         if (parser.TryInt64(out var amount)) return new Operation.ChangeLimit(amount);

@@ -9,6 +9,14 @@ internal sealed class ListJson() : TypeJson(DataType.List, "list")
 {
     public override bool CanBeField => false;
 
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("add at the ends", """{"prepend":["a"],"append":["b","c"]}""")];
+
+    public override IReadOnlyList<FormOperation> Form =>
+    [
+        FormOperation.OfText("Append", """{"append":[$]}"""),
+        FormOperation.OfText("Remove", """{"remove_all":[$]}"""),
+    ];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         List<ReadOnlyMemory<byte>> prepend = [], append = [], remove = [];

@@ -14,6 +14,21 @@ internal sealed class MapJson() : TypeJson(DataType.Map, "map")
     // The registers of a field, in base64.
     private const int HllBytesMax = 22 << 10;
 
+    public override IReadOnlyList<(string Name, string Json)> Examples =>
+    [
+        ("update",
+            """{"update":{"visits_counter":{"increment":1},"tags_set":"""
+            + """{"add":"new"},"name_register":"Ann","paid_flag":"enable","address_map":"""
+            + """{"update":{"zip_register":"123"}}}}"""),
+        ("remove a field", """{"remove":"name_register"}"""),
+    ];
+
+    public override IReadOnlyList<FormOperation> Form =>
+    [
+        FormOperation.OfJson("Update fields", """{"update":$}""", """{"name_register":"Ann"}"""),
+        FormOperation.OfText("Remove a field", """{"remove":$}"""),
+    ];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         List<FieldUpdate> update = [];

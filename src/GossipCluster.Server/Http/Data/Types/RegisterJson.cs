@@ -8,6 +8,10 @@ namespace GossipCluster.Node.Http.Data.Types;
 /// <summary><c>"text"</c>, <c>{"assign":"text","context":"..."}</c> or <c>{"base64":"/w=="}</c>. The value is a string, or has the last form if it is not UTF-8.</summary>
 internal sealed class RegisterJson() : TypeJson(DataType.Register, "register")
 {
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("assign", """{"assign":"Ann"}""")];
+
+    public override IReadOnlyList<FormOperation> Form => [FormOperation.OfText("Assign", """{"assign":$}""")];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         if (parser.Token == JsonTokenType.String) return new Operation.Assign(parser.Text());

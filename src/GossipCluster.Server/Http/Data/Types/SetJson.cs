@@ -7,6 +7,14 @@ namespace GossipCluster.Node.Http.Data.Types;
 /// <summary><c>{"add":"a","add_all":["b","c"],"remove":"d","remove_all":["e"],"context":"..."}</c>. The value is an array of strings.</summary>
 internal sealed class SetJson() : TypeJson(DataType.Set, "set")
 {
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("add and remove", """{"add_all":["a","b"],"remove":"c"}""")];
+
+    public override IReadOnlyList<FormOperation> Form =>
+    [
+        FormOperation.OfText("Add", """{"add":$}"""),
+        FormOperation.OfText("Remove", """{"remove":$}"""),
+    ];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         List<ReadOnlyMemory<byte>> add = [], remove = [];
@@ -46,6 +54,10 @@ internal sealed class GrowOnlyJson(DataType type, string name) : TypeJson(type, 
     public override bool HasContext => false;
 
     public override bool CanBeField => false;
+
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("add", """{"add":"a"}""")];
+
+    public override IReadOnlyList<FormOperation> Form => [FormOperation.OfText("Add", """{"add":$}""")];
 
     public override Operation Read(ref OperationParser parser, int depth)
     {

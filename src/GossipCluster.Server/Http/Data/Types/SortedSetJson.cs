@@ -11,6 +11,14 @@ internal sealed class SortedSetJson() : TypeJson(DataType.SortedSet, "sortedset"
 {
     public override bool CanBeField => false;
 
+    public override IReadOnlyList<(string Name, string Json)> Examples => [("set scores", """{"add_all":[["ann",1.5],["bob",2]]}""")];
+
+    public override IReadOnlyList<FormOperation> Form =>
+    [
+        FormOperation.OfJson("Set a score", """{"add_all":[$]}""", """["ann",1.5]"""),
+        FormOperation.OfText("Remove", """{"remove_all":[$]}"""),
+    ];
+
     public override Operation Read(ref OperationParser parser, int depth)
     {
         List<ReadOnlyMemory<byte>> names = [], remove = [];

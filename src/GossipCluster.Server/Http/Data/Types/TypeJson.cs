@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -8,7 +9,7 @@ namespace GossipCluster.Node.Http.Data.Types;
 /// <summary>The JSON of a data type: its name, its operations and its values.</summary>
 internal abstract class TypeJson(DataType type, string name)
 {
-    private static readonly TypeJson[] All =
+    public static readonly ImmutableArray<TypeJson> All =
     [
         new CounterJson(), new SetJson(), new GrowOnlyJson(DataType.GSet, "gset"), new RegisterJson(), new FlagJson(),
         new GrowOnlyJson(DataType.Hll, "hll"), new LimitJson(), new ListJson(), new SortedSetJson(), new DocumentJson(), new MapJson(),
@@ -35,6 +36,12 @@ internal abstract class TypeJson(DataType type, string name)
 
     /// <summary>True if maps can have fields of this type.</summary>
     public virtual bool CanBeField => true;
+
+    /// <summary>Operations for the OpenAPI document.</summary>
+    public abstract IReadOnlyList<(string Name, string Json)> Examples { get; }
+
+    /// <summary>The operations that the dashboard offers for a key.</summary>
+    public abstract IReadOnlyList<FormOperation> Form { get; }
 
     /// <summary>Finds the JSON of a data type.</summary>
     public static TypeJson Of(DataType type) => ByType[type];
