@@ -1,4 +1,5 @@
 using GossipCluster.Cli.Backup.Storage;
+using GossipCluster.Cli.Writing;
 
 namespace GossipCluster.Cli.Backup;
 

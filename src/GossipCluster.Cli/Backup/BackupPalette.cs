@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Commands.Data;
 using static GossipCluster.Cli.Backup.ChosenBackup;
 using static GossipCluster.Cli.Backup.FolderArguments;
@@ -107,10 +108,12 @@ internal static class BackupPalette
     {
         await using var chosen = await OpenAsync(run, folder, put is null ? BackupUse.Read : BackupUse.RestoreKeys, cancel);
         var chain = chosen.Chain;
-        if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
+        var scope = new KeyScope(run.TextOf(Type)!, run.TextOf(Bucket)!, run.TextOf(Key), run.TextOf(Prefix));
+        var keys = new ChosenKeys(folder, chain, scope);
+        await keys.VerifyAsync(cancel);
 
         var hasKeys = false;
-        await foreach (var group in ChosenAsync(run, folder, chain, cancel).InGroupsAsync())
+        await foreach (var group in keys.ReadAsync(cancel).InGroupsAsync())
         {
             hasKeys = true;
             foreach (var key in group) await ShowAllAsync(run, key);
@@ -118,7 +121,7 @@ internal static class BackupPalette
         }
 
         if (hasKeys) return put is null ? ExitCode.Done : Conclude(run, put);
-        var advice = RedisDatabases.WhyWrong(run.TextOf(Type)!, run.TextOf(Bucket)!);
+        var advice = RedisDatabases.WhyWrong(scope.Type, scope.Bucket);
         throw new CommandException($"The backup {chain[0].Id} has no such key. {advice}", ExitCode.NotFound);
     }
 
@@ -135,21 +138,14 @@ internal static class BackupPalette
         return put.Incomplete > 0 || put.Written == 0 ? ExitCode.WithFailures : ExitCode.Done;
     }
 
-    private static IAsyncEnumerable<BackupKey> ChosenAsync(
-        CommandRun run, BackupFolder folder, IReadOnlyList<BackupManifest> chain, CancellationToken stop) =>
-        BackupReader.PartitionsOf(chain).ToAsyncEnumerable()
-            .SelectMany(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, stop))
-            .Where(key => key.Type == run.TextOf(Type) && key.Bucket == run.TextOf(Bucket) && key.Key == (run.TextOf(Key) ?? key.Key))
-            .Where(key => key.Key.StartsWith(run.TextOf(Prefix) ?? string.Empty, StringComparison.Ordinal));
-
     /// <summary>A very large key gets one line for each of its parts.</summary>
-    private static async Task ShowAllAsync(CommandRun run, BackupKey key)
+    private static async Task ShowAllAsync(CommandRun run, KeyContent key)
     {
         if (key.Parts is null) Show(run, key, isPart: null);
         else await foreach (var part in key.Parts) Show(run, part, isPart: true);
     }
 
-    private static void Show(CommandRun run, BackupKey key, bool? isPart)
+    private static void Show(CommandRun run, KeyContent key, bool? isPart)
     {
         if (run.IsJson) run.JsonLine(new { key = key.Key, type = key.Datatype, value = key.Value, part = isPart });
         else run.Output.Line($"{(key.Key.Any(char.IsControl) ? JsonSerializer.Serialize(key.Key) : key.Key)}  {key.Value.GetRawText()}");

@@ -3,37 +3,10 @@ using System.IO.Compression;
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Serialization;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Backup;
-
-/// <summary>A key in a backup.</summary>
-/// <param name="Leaf">The leaf of the hash tree that contains the key. If a leaf changes, the next backup copies all of its keys.</param>
-/// <param name="Type">The bucket type.</param>
-/// <param name="Bucket">The bucket.</param>
-/// <param name="Key">The key.</param>
-/// <param name="Datatype">The data type, such as <c>set</c>.</param>
-/// <param name="Value">The value as in the HTTP API.</param>
-/// <param name="Registers">What an hll has counted, in base64; null for other types.</param>
-/// <param name="Expires">When the key expires: the end of the year 9999 for never, null if keys of its type do not.</param>
-/// <param name="End">True for the last line of a file, which is no key.</param>
-/// <param name="Initial">For a limit: its initial stock.</param>
-internal sealed record BackupKey(
-    int Leaf, string Type, string Bucket, string Key, string Datatype, JsonElement Value, string? Registers = null,
-    DateTimeOffset? Expires = null, bool End = false, long? Initial = null)
-{
-    [JsonIgnore]
-    public DataKey Name => new(Type, Bucket, Key);
-
-    /// <summary>In a file, each line of a very large key has a part of its map here, and no value.</summary>
-    public JsonElement Part { get; init; }
-
-    /// <summary>For such a key: reads all its parts from the file, each as a <see cref="Value"/>. Null for any other key.</summary>
-    /// <remarks>Its own <see cref="Value"/> is only the first part.</remarks>
-    [JsonIgnore]
-    public IAsyncEnumerable<BackupKey>? Parts { get; init; }
-}
 
 /// <summary>The first line of a file.</summary>
 /// <param name="Leaves">The hashes of all leaves.</param>
@@ -52,9 +25,6 @@ internal sealed record BackupHead(string Leaves, int[] Changed, long Keys)
 /// <exception cref="CommandException">The file is damaged.</exception>
 internal sealed class BackupReader(BackupSource file) : IDisposable
 {
-    /// <summary>The JSON of a line.</summary>
-    public static readonly JsonSerializerOptions Json = new() { PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower, MaxDepth = 128 };
-
     // The hashes and the numbers of 1,024 leaves take 27 KB.
     private const int HeadBytesMax = 64 << 10;
 
@@ -77,7 +47,7 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
     /// <param name="n">The partition's n_val.</param>
     /// <param name="partition">The partition's number.</param>
     /// <param name="cancel">Ends reading.</param>
-    public static async IAsyncEnumerable<BackupKey> KeysOfAsync(
+    public static async IAsyncEnumerable<KeyContent> KeysOfAsync(
         BackupFolder folder, IReadOnlyList<BackupManifest> chain, int n, int partition, [EnumeratorCancellation] CancellationToken cancel)
     {
         // The newest backup with a leaf has all of its keys. Older ones have keys that were changed or deleted since.
@@ -119,7 +89,7 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
     public void Dispose() => _lines.Complete();
 
     /// <summary>Reads a file again from the first part of a key, so that no more than one part is in memory.</summary>
-    private static async IAsyncEnumerable<BackupKey> PartsAsync(
+    private static async IAsyncEnumerable<KeyContent> PartsAsync(
         BackupSource file, long linesBefore, DataKey name, [EnumeratorCancellation] CancellationToken cancel)
     {
         using var reader = new BackupReader(file);
@@ -128,7 +98,7 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
     }
 
     /// <summary>The keys after the first line, each once.</summary>
-    private async IAsyncEnumerable<BackupKey> KeysAsync([EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<KeyContent> KeysAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         DataKey? divided = null;
         for (var linesBefore = 1L; await NextKeyAsync(cancel) is { } key; linesBefore++)
@@ -149,14 +119,16 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
         await NextAsync(Parse<BackupHead>, HeadBytesMax, cancel) is { Leaves: not null, Changed: not null } head ? head : throw Damaged();
 
     /// <summary>Returns null at the last line.</summary>
-    private async Task<BackupKey?> NextKeyAsync(CancellationToken cancel) => await NextAsync(Parse<BackupKey>, LineBytesMax, cancel) switch
-    {
-        { End: true } => null,
-        { Type: not null, Bucket: not null, Key: not null, Datatype: not null, Value.ValueKind: not JsonValueKind.Undefined } key => key,
-        { Type: not null, Bucket: not null, Key: not null, Datatype: "map", Part.ValueKind: JsonValueKind.Object } key =>
-            key with { Value = key.Part },
-        _ => throw Damaged(),
-    };
+    private async Task<KeyContent?> NextKeyAsync(CancellationToken cancel) =>
+        await NextAsync(Parse<KeyContent>, LineBytesMax, cancel) switch
+        {
+            { End: true } => null,
+            { Type: not null, Bucket: not null, Key: not null, Datatype: not null, Value.ValueKind: not JsonValueKind.Undefined } key =>
+                key,
+            { Type: not null, Bucket: not null, Key: not null, Datatype: "map", Part.ValueKind: JsonValueKind.Object } key =>
+                key with { Value = key.Part },
+            _ => throw Damaged(),
+        };
 
     /// <summary>A few kilobytes of a compressed file can hold a line of any length, so the length is checked while it is read.</summary>
     private async Task<T> NextAsync<T>(Func<ReadOnlySequence<byte>, T> parse, long bytesMax, CancellationToken cancel)
@@ -189,7 +161,7 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
     }
 
     private static T? Parse<T>(ReadOnlySequence<byte> line) =>
-        JsonSerializer.Deserialize<T>(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), Json);
+        JsonSerializer.Deserialize<T>(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), KeyContent.Json);
 
     private CommandException Damaged() => new($"{file.Path} is damaged. To check all files: gossip backup verify");
 

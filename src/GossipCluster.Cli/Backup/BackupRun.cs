@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Threading.RateLimiting;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 
@@ -64,7 +65,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         Time = await ClusterTime.ReadAsync(node, progress, cancel);
         var id = await earlier.NextIdAsync(Time, cancel);
         var chain = isFull ? [] : await earlier.ChainAsync(id, cluster, FullAfter, cancel);
-        var partitions = content.GetProperty("partitions").Deserialize<Partition[]>(BackupReader.Json)!;
+        var partitions = content.GetProperty("partitions").Deserialize<Partition[]>(KeyContent.Json)!;
         try
         {
             var draft = await folder.BeginAsync(id, cancel);

@@ -1,4 +1,5 @@
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using static GossipCluster.Cli.Backup.BackupPolicy;
 

@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Backup;
@@ -20,10 +21,10 @@ internal static class GroupWriter
     private static readonly JsonWriterOptions Options = new() { Encoder = JoinedOperation.Relaxed.Encoder, SkipValidation = true };
 
     /// <summary>Returns the keys that are not known to be written.</summary>
-    public static async Task<List<BackupKey>> TryReplaceAsync(GossipClusterClient cluster, List<BackupKey> keys, CancellationToken cancel)
+    public static async Task<List<KeyContent>> TryReplaceAsync(GossipClusterClient cluster, List<KeyContent> keys, CancellationToken cancel)
     {
-        var sent = new List<BackupKey>(keys.Count);
-        var left = new List<BackupKey>();
+        var sent = new List<KeyContent>(keys.Count);
+        var left = new List<KeyContent>();
         var body = BodyOf(keys, sent, left);
         if (sent.Count == 0) return left;
 
@@ -44,7 +45,7 @@ internal static class GroupWriter
         }
     }
 
-    private static string BodyOf(List<BackupKey> keys, List<BackupKey> sent, List<BackupKey> left)
+    private static string BodyOf(List<KeyContent> keys, List<KeyContent> sent, List<KeyContent> left)
     {
         var body = new ArrayBufferWriter<byte>(64 << 10);
         using var json = new Utf8JsonWriter(body, Options);
@@ -70,10 +71,10 @@ internal static class GroupWriter
     }
 
     /// <summary>A limit does not decide, so it needs the default quorum.</summary>
-    private static bool IsSmallDecision(BackupKey key) =>
+    private static bool IsSmallDecision(KeyContent key) =>
         key is { Datatype: not "limit", Parts: null, Registers: null } && JsonMarshal.GetRawUtf8Value(key.Value).Length <= ValueBytesMax;
 
-    private static void Write(Utf8JsonWriter json, BackupKey key, JsonNode operation)
+    private static void Write(Utf8JsonWriter json, KeyContent key, JsonNode operation)
     {
         json.WriteStartObject();
         json.WriteString("type"u8, key.Type);

@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Cli.Writing;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -21,25 +22,22 @@ internal sealed record KeyChange(string Key, string? Now, string? Backup)
     /// <summary>Returns null if the key is as in the backup.</summary>
     /// <param name="old">The key in the backup.</param>
     /// <param name="now">The key in the cluster; null if it does not exist.</param>
-    public static KeyChange? Between(BackupKey old, BackupKey? now)
+    public static KeyChange? Between(KeyContent old, KeyContent? now)
     {
         if (now is null) return new KeyChange(old.Key, null, Shorten(old.Value));
+        if (old.IsSameAs(now)) return null;
 
-        var isComparable = old.Parts is null && now.Value.ValueKind != JsonValueKind.Undefined;
-        if (!isComparable || old.Registers != now.Registers || !ValueEquality.Holds(old.Datatype, old.Value, now.Value))
+        if (!old.HasValueOf(now))
         {
-            var skipped = isComparable ? BytesToSkip(now.Value, old.Value) : 0;
+            var skipped = old.IsComparableTo(now) ? BytesToSkip(now.Value, old.Value) : 0;
             return new KeyChange(old.Key, Shorten(now.Value, skipped), Shorten(old.Value, skipped));
         }
 
         if (old.Initial != now.Initial) return new KeyChange(old.Key, $"initial stock {now.Initial}", $"initial stock {old.Initial}");
-        return ExpiryOf(old) == ExpiryOf(now) ? null : new KeyChange(old.Key, ExpiryOf(now), ExpiryOf(old));
+        return new KeyChange(old.Key, now.DescribeExpiry(), old.DescribeExpiry());
     }
 
-    public static KeyChange DeleteOf(BackupKey now) => new(now.Key, Shorten(now.Value), null);
-
-    private static string ExpiryOf(BackupKey key) =>
-        key.Expires is { } end && !BatchEntry.IsNever(end) ? $"expires {end.UtcDateTime:yyyy-MM-dd HH:mm:ss.fff}Z" : "never expires";
+    public static KeyChange DeleteOf(KeyContent now) => new(now.Key, Shorten(now.Value), null);
 
     /// <summary>If two values begin alike, the text starts shortly before their first difference.</summary>
     private static int BytesToSkip(JsonElement one, JsonElement other)

@@ -1,14 +1,15 @@
 using System.Runtime.InteropServices;
+using GossipCluster.Cli.Writing;
 
 namespace GossipCluster.Cli.Backup;
 
 /// <summary>Divides keys into groups that fit into one request, so that only one group at a time is in memory.</summary>
 internal static class KeyGroups
 {
-    public static async IAsyncEnumerable<List<BackupKey>> InGroupsAsync(
-        this IAsyncEnumerable<BackupKey> keys, int countMax = BatchSender.WritesMax)
+    public static async IAsyncEnumerable<List<KeyContent>> InGroupsAsync(
+        this IAsyncEnumerable<KeyContent> keys, int countMax = BatchSender.WritesMax)
     {
-        var group = new List<BackupKey>();
+        var group = new List<KeyContent>();
         var bytes = 0L;
         await foreach (var key in keys)
         {

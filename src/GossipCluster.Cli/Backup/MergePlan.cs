@@ -1,6 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Cli.Writing;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -16,36 +18,30 @@ internal sealed class MergePlan
 
     /// <param name="key">The key in the backup.</param>
     /// <param name="present">Its value in the cluster; null if it does not exist there.</param>
-    public MergePlan(BackupKey key, JsonElement? present)
+    public MergePlan(KeyContent key, JsonElement? present)
     {
         _isRedis = IsRedis(key);
         if (present is not { } now) Writes = key;
         else if (key.Datatype == "document") Keep(key.Value, now, "the document", key.Datatype);
         else if (IsStream(key.Value) || IsStream(now)) Keep(key.Value, now, "the stream");
         else if (PartOf(key.Datatype, key.Value, now, path: string.Empty) is { } part && !KeepsAll(part))
-            Writes = key with { Value = JsonSerializer.SerializeToElement(part, BackupReader.Json) };
+            Writes = key with { Value = JsonSerializer.SerializeToElement(part, KeyContent.Json) };
     }
 
     /// <summary>The part of the key to write; null for none.</summary>
-    public BackupKey? Writes { get; }
+    public KeyContent? Writes { get; }
 
     /// <summary>The parts that keep another value than in the backup, such as <c>the counter 'visits'</c>.</summary>
     public IReadOnlyList<string> Kept => _kept;
 
     /// <summary>False if the whole key can be written whatever the cluster has.</summary>
-    public static bool DependsOnPresent(BackupKey key) =>
-        key.Parts is not null || key.Datatype == "document" || IsRedis(key) || Adds(key.Datatype, key.Value);
+    public static bool DependsOnPresent(KeyContent key) =>
+        key.Parts is not null || key.Datatype == "document" || IsRedis(key) || ValueForm.Adds(key.Datatype, key.Value);
 
-    /// <summary>True if writing the value twice changes the key twice.</summary>
-    public static bool Adds(string datatype, JsonElement value) => datatype is "counter" or "limit" or "list"
-        || (IsMap(datatype, value) && value.EnumerateObject().Any(field => Adds(TypeOf(field.Name), field.Value)));
-
-    private static bool IsRedis(BackupKey key) =>
-        key.Type is RedisEntry.PlainType or RedisEntry.AtomicType && IsMap(key.Datatype, key.Value);
+    private static bool IsRedis(KeyContent key) =>
+        key.Type is RedisTypes.Plain or RedisTypes.Atomic && IsMap(key.Datatype, key.Value);
 
     private static bool IsMap(string datatype, JsonElement value) => datatype == "map" && value.ValueKind == JsonValueKind.Object;
-
-    private static string TypeOf(string field) => field[(field.LastIndexOf('_') + 1)..];
 
     private static string NameOf(string field) => field[..Math.Max(0, field.LastIndexOf('_'))];
 
@@ -58,7 +54,7 @@ internal sealed class MergePlan
     private JsonNode? PartOf(string datatype, JsonElement value, JsonElement now, string path)
     {
         if (IsMap(datatype, value) && now.ValueKind == JsonValueKind.Object) return FieldsOf(value, now, path);
-        if (!Adds(datatype, value)) return JsonSerializer.SerializeToNode(value, BackupReader.Json);
+        if (!ValueForm.Adds(datatype, value)) return JsonSerializer.SerializeToNode(value, KeyContent.Json);
 
         Keep(value, now, path.Length == 0 ? $"the {datatype}" : $"the {datatype} '{path}'");
         return null;
@@ -79,9 +75,9 @@ internal sealed class MergePlan
             }
             else if (!present.TryGetValue(field.Name, out var value))
             {
-                part[field.Name] = JsonSerializer.SerializeToNode(field.Value, BackupReader.Json);
+                part[field.Name] = JsonSerializer.SerializeToNode(field.Value, KeyContent.Json);
             }
-            else if (PartOf(TypeOf(field.Name), field.Value, value, inner) is { } written)
+            else if (PartOf(MapForm.TypeOf(field.Name), field.Value, value, inner) is { } written)
             {
                 part[field.Name] = written;
             }
@@ -107,7 +103,7 @@ internal sealed class MergePlan
         : old.Length == now.Length && old.All(one => now.Any(same => same.Name == one.Name && IsSameCount(one, same)));
 
     private static bool IsSameCount(JsonProperty old, JsonProperty now) =>
-        TypeOf(old.Name) != "counter" || JsonElement.DeepEquals(old.Value, now.Value);
+        MapForm.TypeOf(old.Name) != "counter" || JsonElement.DeepEquals(old.Value, now.Value);
 
     /// <summary>A Redis key has one value, and a hash has one for each name.</summary>
     private static string ValueOf(string field, bool isTop) => isTop ? string.Empty : NameOf(field);

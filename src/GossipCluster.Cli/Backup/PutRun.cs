@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Backup;
@@ -10,7 +11,6 @@ namespace GossipCluster.Cli.Backup;
 internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<string> progress) : IDisposable
 {
     private const int PartsNamedMax = 5;
-    private const string LargeValue = "the very large value";
 
     private readonly KeyWriter _writer = new(node, RetryTimes.Default, progress);
     private readonly BatchSender _reads = new(node, RetryTimes.Default, "include_context=false&timeout=25000");
@@ -32,7 +32,7 @@ internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<str
 
     /// <summary>Writes keys that have different names.</summary>
     /// <exception cref="CommandException">The cluster refuses a value, or does not answer.</exception>
-    public async Task PutAsync(IReadOnlyList<BackupKey> keys, CancellationToken cancel)
+    public async Task PutAsync(IReadOnlyList<KeyContent> keys, CancellationToken cancel)
     {
         _time ??= await ClusterTime.ReadAsync(node, progress, cancel);
         _writer.Clock = _time;
@@ -57,34 +57,22 @@ internal sealed class PutRun(GossipClusterClient node, bool replaces, Action<str
         _reads.Dispose();
     }
 
-    private static bool IsTooLarge(JsonElement result) => result.TextOf("title") == "value-too-large";
-
     /// <summary>Returns the parts that keep their present values.</summary>
-    private async Task<IReadOnlyList<string>> PutAsync(BackupKey key, CancellationToken cancel)
+    private async Task<IReadOnlyList<string>> PutAsync(KeyContent key, CancellationToken cancel)
     {
         var present = replaces || !MergePlan.DependsOnPresent(key) ? null : await ReadAsync(key.Name, cancel);
-        if (present is { } result && (key.Parts is not null || IsTooLarge(result))) return [LargeValue];
-        if (replaces)
-        {
-            await _writer.ReplaceAsync(key, cancel);
-            return [];
-        }
-
-        if (key.Parts is not null) return await _writer.TryCreateAsync(key, cancel) ? [] : [LargeValue];
-
-        var plan = new MergePlan(key, present?.GetProperty("value"));
-        if (plan.Writes is { Datatype: "document" }) return await _writer.CreateDocumentAsync(key, cancel) ? [] : ["the document"];
-        if (plan.Writes is { } part) await _writer.MergeAsync(part, cancel);
-        return plan.Kept;
+        var plan = replaces ? KeyPlan.Replace(key) : KeyPlan.Merge(key, present);
+        return await plan.ApplyAsync(_writer, cancel);
     }
 
-    /// <summary>The result of a read; null if the key does not exist.</summary>
+    /// <summary>The present value, as <see cref="KeyPlan.Merge"/> takes it.</summary>
     private async Task<JsonElement?> ReadAsync(DataKey key, CancellationToken cancel)
     {
         var result = await _reads.ResultAsync(BatchEntry.Of(key, "read", true), cancel);
         if (result.GetProperty("status").GetInt32() == 404) return null;
-        return !IsTooLarge(result) && BatchSender.RefusalOf(result) is { } refusal
+        if (result.TextOf("title") == BatchResults.TooLarge) return default(JsonElement);
+        return BatchSender.RefusalOf(result) is { } refusal
             ? throw new CommandException($"{KeyWriter.NameOf(key)} cannot be read: {refusal}")
-            : result;
+            : result.GetProperty("value");
     }
 }

@@ -1,4 +1,5 @@
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Writing;
 
 namespace GossipCluster.Cli.Backup;
 

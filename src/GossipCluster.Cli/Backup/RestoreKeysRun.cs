@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Data;
 
@@ -11,7 +12,7 @@ internal sealed class RestoreKeysRun(
     private KeyProgress? _changed;
     private bool _tellsDevices;
     private ClusterTime _time = new(DateTimeOffset.UtcNow);
-    private List<BackupKey> _largeInProgress = [];
+    private List<KeyContent> _largeInProgress = [];
 
     public RetryTimes Times { get; init; } = RetryTimes.Default;
 
@@ -30,6 +31,8 @@ internal sealed class RestoreKeysRun(
     /// <summary>A limit is the only type that takes no decisions.</summary>
     private bool Decides => DatatypeInBackup() != "limit";
 
+    private ChosenKeys Chosen => field ??= new ChosenKeys(folder, chain, scope);
+
     private PresentKeys Present => field ??= new PresentKeys(node, scope, Decides, Times);
 
     private RestoreNotices Notices => field ??= new RestoreNotices(node, Times, progress);
@@ -40,17 +43,17 @@ internal sealed class RestoreKeysRun(
     {
         await RequireSameTypeAsync(cancel);
         _time = await ClusterTime.ReadAsync(node, progress, cancel);
-        if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) throw new CommandException(wrong);
+        await Chosen.VerifyAsync(cancel);
         if (await BackupReader.CountTornAsync(folder, chain, cancel) is > 0 and var torn) progress(BackupHead.WarningFor(torn));
 
         var compared = new KeyProgress("compared", progress);
         var inBackup = new HashSet<string>(StringComparer.Ordinal);
         var changes = new List<KeyChange>();
-        await foreach (var group in KeysAsync(cancel).InGroupsAsync())
+        await foreach (var group in Chosen.ReadAsync(cancel).InGroupsAsync())
         {
             inBackup.UnionWith(group.Select(key => key.Key));
             var live = group.FindAll(key => !HasExpired(key));
-            changes.AddRange(await Present.CompareAsync(live, cancel));
+            changes.AddRange(await CompareAsync(live, cancel));
             compared.Add(live.Count);
         }
 
@@ -89,7 +92,7 @@ internal sealed class RestoreKeysRun(
 
         using var writer = new KeyWriter(node, Times, progress) { Clock = _time };
         var toWrite = plan.KeysTo(KeyChange.Create).Concat(plan.KeysTo(KeyChange.Replace)).ToHashSet(StringComparer.Ordinal);
-        await foreach (var group in KeysAsync(cancel).Where(key => toWrite.Contains(key.Key)).InGroupsAsync())
+        await foreach (var group in Chosen.ReadAsync(cancel).Where(key => toWrite.Contains(key.Key)).InGroupsAsync())
         {
             var keys = CreatesOnly ? await StillMissingAsync(group, cancel) : group;
             _largeInProgress = keys.FindAll(MayNeedParts);
@@ -108,31 +111,30 @@ internal sealed class RestoreKeysRun(
         }
     }
 
-    private async Task<bool> TryWriteAsync(KeyWriter writer, BackupKey key, CancellationToken cancel)
+    private async Task<bool> TryWriteAsync(KeyWriter writer, KeyContent key, CancellationToken cancel)
     {
-        if (!CreatesOnly)
-        {
-            await writer.ReplaceAsync(key, cancel);
-            return true;
-        }
-
-        var isCreated = await writer.TryCreateAsync(key, cancel);
-        if (!isCreated) SayExists(key.Key);
-        return isCreated;
+        var plan = CreatesOnly ? KeyPlan.Create(key) : KeyPlan.Replace(key);
+        var kept = await plan.ApplyAsync(writer, cancel);
+        if (kept.Count > 0) SayExists(key.Key);
+        return kept.Count == 0;
     }
+
+    private Task<List<KeyChange>> CompareAsync(List<KeyContent> old, CancellationToken cancel) =>
+        Present.CollectAsync([.. old.Select(key => key.Key)], (now, index) => KeyChange.Between(old[index], now), cancel);
 
     private void SayExists(string key) => progress($"'{key}' exists by now, and keeps its value.");
 
-    private bool HasExpired(BackupKey key) => key.Expires <= _time.Earliest;
+    private bool HasExpired(KeyContent key) => key.Expires <= _time.Earliest;
 
     /// <summary>A node that is short of memory takes such a key only in parts, and every node takes the largest keys that way.</summary>
-    private static bool MayNeedParts(BackupKey key) => !KeyWriter.FitsOneWrite(key);
+    private static bool MayNeedParts(KeyContent key) => !KeyWriter.FitsOneWrite(key);
 
     private async Task<List<KeyChange>> DeletesAsync(HashSet<string> inBackup, CancellationToken cancel)
     {
         var deletes = new List<KeyChange>();
         var added = Present.NamesAsync(cancel).Where(name => !inBackup.Contains(name));
-        await foreach (var names in added.Chunk(BatchSender.WritesMax)) deletes.AddRange(await Present.DeletesOfAsync(names, cancel));
+        await foreach (var names in added.Chunk(BatchSender.WritesMax))
+            deletes.AddRange(await Present.CollectAsync(names, (now, _) => now is null ? null : KeyChange.DeleteOf(now), cancel));
         return deletes;
     }
 
@@ -144,16 +146,16 @@ internal sealed class RestoreKeysRun(
     }
 
     /// <summary>A client may have created a key while the user read the plan. For a limit, this is the only check.</summary>
-    private async Task<List<BackupKey>> StillMissingAsync(List<BackupKey> keys, CancellationToken cancel)
+    private async Task<List<KeyContent>> StillMissingAsync(List<KeyContent> keys, CancellationToken cancel)
     {
-        var changes = await Present.CompareAsync(keys, cancel);
+        var changes = await CompareAsync(keys, cancel);
         foreach (var change in changes.Where(change => !IsWanted(change))) SayExists(change.Key);
         return [.. WantedOf(keys, changes)];
     }
 
     private bool IsWanted(KeyChange change) => !CreatesOnly || change.Action == KeyChange.Create;
 
-    private IEnumerable<BackupKey> WantedOf(List<BackupKey> keys, List<KeyChange> changes) =>
+    private IEnumerable<KeyContent> WantedOf(List<KeyContent> keys, List<KeyChange> changes) =>
         keys.IntersectBy(changes.Where(IsWanted).Select(change => change.Key), key => key.Key, StringComparer.Ordinal);
 
     private string DatatypeInBackup() => PropertiesInBackup().TextOf("datatype");
@@ -178,10 +180,6 @@ internal sealed class RestoreKeysRun(
         if (lacking.Count > 0)
             progress($"'{scope.Type}' lacks indexes that it has in the backup: {string.Join(", ", lacking)}. Declare those that you need.");
     }
-
-    private IAsyncEnumerable<BackupKey> KeysAsync(CancellationToken cancel) => BackupReader.PartitionsOf(chain).ToAsyncEnumerable()
-        .SelectMany(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))
-        .Where(scope.Contains);
 
     private CommandException NoSuchKey()
     {

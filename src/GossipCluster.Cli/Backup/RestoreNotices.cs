@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Backup;

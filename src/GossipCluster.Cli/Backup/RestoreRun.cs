@@ -1,3 +1,4 @@
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 
@@ -85,7 +86,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     }
 
     private async Task WriteAsync(
-        IReadOnlyList<BackupManifest> chain, IEnumerable<IAsyncEnumerable<BackupKey>> partitions, RestoreTarget target, IndexWait indexes,
+        IReadOnlyList<BackupManifest> chain, IEnumerable<IAsyncEnumerable<KeyContent>> partitions, RestoreTarget target, IndexWait indexes,
         CancellationToken cancel)
     {
         // Later backups repeat an unknown number of keys.
@@ -107,13 +108,13 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = cancel };
         await notices.RepeatAfterAsync(() => Parallel.ForEachAsync(partitions, options, WritePartitionAsync), cancel);
 
-        async ValueTask WritePartitionAsync(IAsyncEnumerable<BackupKey> keys, CancellationToken stop)
+        async ValueTask WritePartitionAsync(IAsyncEnumerable<KeyContent> keys, CancellationToken stop)
         {
             await foreach (var group in keys.InGroupsAsync(GroupKeysMax)) await WriteGroupAsync(group, stop);
             _restored.EndPartition();
         }
 
-        async Task WriteGroupAsync(List<BackupKey> group, CancellationToken stop)
+        async Task WriteGroupAsync(List<KeyContent> group, CancellationToken stop)
         {
             var now = time.Earliest;
             var expired = group.RemoveAll(key => key.Expires <= now);

@@ -1,6 +1,7 @@
 using System.IO.Hashing;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Backup;
@@ -30,13 +31,13 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     private string Claim => $"{backup.Id} {backup.Cluster}";
 
     /// <summary>True if <see cref="CheckAsync"/> has found the key with the value of the backup.</summary>
-    public bool Has(BackupKey key) => _restored.Count > 0 && _restored.Contains(HashOf(key.Name));
+    public bool Has(KeyContent key) => _restored.Count > 0 && _restored.Contains(HashOf(key.Name));
 
     /// <param name="keys">The keys of the backup. They are read only after an interruption.</param>
     /// <param name="progress">Receives sentences about the progress.</param>
     /// <param name="cancel">Ends the check.</param>
     /// <exception cref="CommandException">The cluster holds other data.</exception>
-    public async Task CheckAsync(IAsyncEnumerable<BackupKey> keys, Action<string> progress, CancellationToken cancel)
+    public async Task CheckAsync(IAsyncEnumerable<KeyContent> keys, Action<string> progress, CancellationToken cancel)
     {
         var claims = await ClaimsAsync(cancel);
         if (claims.FirstOrDefault(claim => claim != Claim) is { } other) throw OtherRestore(other);
@@ -111,7 +112,7 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     private IAsyncEnumerable<DataKey> KeysAsync(string type, string bucket, CancellationToken cancel) =>
         node.KeysAsync(type, bucket, cancel).Select(key => new DataKey(type, bucket, key)).Where(key => key != Marker);
 
-    private async Task CompareAsync(List<BackupKey> keys, CancellationToken cancel)
+    private async Task CompareAsync(List<KeyContent> keys, CancellationToken cancel)
     {
         object[] reads = [.. keys.Select(key => new { type = key.Type, bucket = key.Bucket, key = key.Key, read = true })];
         foreach (var (key, result) in keys.Zip(await times.RepeatAsync(() => RunAsync("r=all&pr=0", reads, cancel), cancel)))
@@ -127,7 +128,7 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     {
         var body = JsonSerializer.Serialize(new { operations });
         using var answer = await node.SendAsync(HttpMethod.Post, $"/batch?include_context=false&{query}", body, cancel: cancel);
-        var json = JsonSerializer.Deserialize<JsonElement>(await answer.Content.ReadAsByteArrayAsync(cancel), BackupReader.Json);
+        var json = JsonSerializer.Deserialize<JsonElement>(await answer.Content.ReadAsByteArrayAsync(cancel), KeyContent.Json);
         JsonElement[] results = [.. json.GetProperty("results").EnumerateArray()];
         foreach (var result in results)
         {

@@ -1,5 +1,5 @@
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Commands.Data;
 
 namespace GossipCluster.Cli.Transfer;

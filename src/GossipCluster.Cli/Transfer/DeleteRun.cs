@@ -1,5 +1,5 @@
 using System.Text;
-using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Core.Data.Redis;
 

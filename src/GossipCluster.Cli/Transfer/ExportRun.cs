@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Transfer.Files;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Transfer;

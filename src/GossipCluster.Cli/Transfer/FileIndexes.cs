@@ -1,3 +1,4 @@
+using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
 using GossipCluster.Core.Data.Indexes;
@@ -11,7 +12,7 @@ internal sealed class FileIndexes
     private readonly Dictionary<StoredType, string[]> _missing = [];
 
     public IEnumerable<string> Notes => _missing.Select(type =>
-        $"The bucket type {FileKey.Quote(type.Key.Name)} lacks indexes that the file names: {string.Join(", ", type.Value)}. "
+        $"The bucket type {Excerpt.Quote(type.Key.Name)} lacks indexes that the file names: {string.Join(", ", type.Value)}. "
         + "To declare them, add --create-types.");
 
     /// <exception cref="InvalidDataException">The type cannot have the indexes of this line beside its own.</exception>

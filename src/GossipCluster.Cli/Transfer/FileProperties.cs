@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
 
@@ -63,7 +64,7 @@ internal sealed class FileProperties(GossipClusterClient node, Action<string> no
             var type = await StoredType.FindAsync(node, key.Type, key.Bucket, cancel);
             if (type is null && mayCreateTypes) continue;
 
-            var name = $"The bucket type {FileKey.Quote(key.Type)}";
+            var name = $"The bucket type {Excerpt.Quote(key.Type)}";
             if (key.IsAtomic && (type ?? StoredType.Offered(key.Type)) is { Atomic: false })
                 note($"{name} is not atomic, but that of the export was.");
             NoteLack(name, key.Props.Except(type?.Properties ?? PropertySet.Defaults));
@@ -75,7 +76,7 @@ internal sealed class FileProperties(GossipClusterClient node, Action<string> no
             if (type is null && mayCreateTypes) continue;
 
             var present = type is null ? PropertySet.Defaults : await type.PropertiesOfAsync(node, bucket, cancel);
-            NoteLack($"The bucket {FileKey.Quote(bucket)}", wanted.Except(present));
+            NoteLack($"The bucket {Excerpt.Quote(bucket)}", wanted.Except(present));
         }
 
         void NoteLack(string owner, PropertySet lacking)

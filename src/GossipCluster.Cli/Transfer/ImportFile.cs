@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Paths;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
@@ -152,7 +153,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     {
         var type = _newTypes.GetValueOrDefault(key.Type) ?? FirstOfType(key);
 
-        // Whoever names a type such as documents with --type means the usual one.
+        // If --type names a standard type such as documents, that type keeps its default properties.
         var followsFile = MayCreateTypes && (Type is null || StoredType.Offered(key.Type) is null);
         if (followsFile && key.IsAtomic && !type.IsRedis) type = type with { Atomic = true };
         if (followsFile && !key.Props.IsEmpty) type = type with { Properties = key.Props, Ttl = key.Props.Ttl ?? type.Ttl };
@@ -168,7 +169,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         if (!MayCreateTypes || key.Datatype is null)
         {
             var option = key.Datatype is null ? string.Empty : ", or add --create-types";
-            throw new InvalidDataException($"There is no bucket type {FileKey.Quote(key.Type)}. Use 'gossip types create'{option}.");
+            throw new InvalidDataException($"There is no bucket type {Excerpt.Quote(key.Type)}. Use 'gossip types create'{option}.");
         }
 
         return new StoredType(key.Type, key.Datatype, Ttl: key.Datatype == "limit" ? 0 : null);
@@ -176,11 +177,11 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
 
     private ImportKey Check(FileKey key, StoredType type, long line)
     {
-        var (datatype, name) = (key.Datatype ?? (type.IsRedis ? "string" : type.Datatype), FileKey.Quote(type.Name));
+        var (datatype, name) = (key.Datatype ?? (type.IsRedis ? "string" : type.Datatype), Excerpt.Quote(type.Name));
         var isRedisValue = type.IsRedis && datatype != type.Datatype;
         if (type.Retired) throw new InvalidDataException($"The bucket type {name} is retired, so it accepts no writes.");
         if (!isRedisValue && datatype != type.Datatype)
-            throw new InvalidDataException($"datatype is {FileKey.Quote(datatype)}, but the bucket type {name} has {type.Datatype}s.");
+            throw new InvalidDataException($"datatype is {Excerpt.Quote(datatype)}, but the bucket type {name} has {type.Datatype}s.");
         key = key with { Datatype = datatype, Value = key.Cell?.ToJson(datatype) ?? key.Value, Cell = null, Expires = ExpiryOf(key, type) };
         if (MayCreateTypes) FileIndexes.Check(key, type);
         if (isRedisValue)

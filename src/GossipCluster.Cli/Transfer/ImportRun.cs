@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Transfer;

@@ -1,5 +1,5 @@
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Files;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Transfer;
@@ -19,7 +19,7 @@ internal sealed class KeyReplacer(GossipClusterClient node, KeyWriter writer, Re
         done.Add(keys.Count - differing.Count);
         await Task.WhenAll(differing.Select(async key =>
         {
-            var backup = new BackupKey(0, key.Type, key.Bucket, key.Key, key.Datatype!, key.Value, key.Registers, key.Expires);
+            var backup = new KeyContent(0, key.Type, key.Bucket, key.Key, key.Datatype!, key.Value, key.Registers, key.Expires);
             await writer.ReplaceAsync(backup with { Initial = key.Initial }, cancel);
             done.Add(1);
         }));

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Core.Data.Redis;
@@ -12,7 +13,7 @@ internal static class RedisJson
     public static RedisEntry EntryOf(FileKey key, bool isAtomic = false)
     {
         if (RedisText.IntegerOf(Encoding.UTF8.GetBytes(key.Bucket)) is not (>= 0 and <= int.MaxValue and var database))
-            throw new InvalidDataException($"The bucket of a Redis key is the number of its database, not {FileKey.Quote(key.Bucket)}.");
+            throw new InvalidDataException($"The bucket of a Redis key is the number of its database, not {Excerpt.Quote(key.Bucket)}.");
         if (isAtomic) database -= RedisEntry.Databases;
         if (isAtomic && database is < 0 or >= RedisEntry.Databases) throw new InvalidDataException("The atomic databases are 16 to 31.");
         if (!isAtomic && database / RedisEntry.Databases == 1)
@@ -29,15 +30,15 @@ internal static class RedisJson
     {
         "string" => new RedisData.Text(JsonValues.Bytes(key.Value, "value")),
         "hash" => new RedisData.Hash([.. JsonValues.Fields(key.Value, "value")
-            .Select(field => (NameOf(field.Name), JsonValues.Bytes(field.Value, $"The field {FileKey.Quote(field.Name)}")))]),
+            .Select(field => (NameOf(field.Name), JsonValues.Bytes(field.Value, $"The field {Excerpt.Quote(field.Name)}")))]),
         "list" => new RedisData.List(ElementsOf(key)),
         "set" => new RedisData.Set(ElementsOf(key)),
         "zset" => new RedisData.SortedSet(JsonValues.Scores(key.Value, "value")),
         "stream" => StreamOf(key.Value),
         "hyperloglog" =>
-            new RedisData.HyperLogLog(ValueCheck.RegistersOf(key.Registers), key.HashFunction ?? RedisData.HyperLogLog.OwnHash),
+            new RedisData.HyperLogLog(HllForm.RegistersOf(key.Registers), key.HashFunction ?? RedisData.HyperLogLog.OwnHash),
         _ => throw new InvalidDataException(
-            $"datatype is {FileKey.Quote(key.Datatype!)}. A Redis key is a string, hash, list, set, zset, stream or hyperloglog."),
+            $"datatype is {Excerpt.Quote(key.Datatype!)}. A Redis key is a string, hash, list, set, zset, stream or hyperloglog."),
     };
 
     private static RedisData.Entries StreamOf(JsonElement value)

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using GossipCluster.Cli.Transfer.Files;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
 using GossipCluster.Core.Data.Replicas;
@@ -89,7 +90,7 @@ internal sealed class Snapshots(GossipClusterClient node)
         try
         {
             var line = await lines.ReadLineAsync(deadline.Token) ?? throw new EndOfStreamException();
-            return JsonSerializer.Deserialize<JsonElement>(line, Backup.BackupReader.Json);
+            return JsonSerializer.Deserialize<JsonElement>(line, KeyContent.Json);
         }
         catch (Exception lost) when (lost is IOException or HttpRequestException or JsonException or OperationCanceledException
             && !cancel.IsCancellationRequested)

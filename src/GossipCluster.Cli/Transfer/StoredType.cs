@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using GossipCluster.Cli.Transfer.Files;
-using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Transfer;
@@ -17,10 +17,10 @@ namespace GossipCluster.Cli.Transfer;
 internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NVal = 3, bool Retired = false)
 {
     /// <summary>The type of Redis clients, as their first command creates it.</summary>
-    public static readonly StoredType Redis = new(RedisEntry.PlainType, "map", Ttl: 0);
+    public static readonly StoredType Redis = new(RedisTypes.Plain, "map", Ttl: 0);
 
     /// <summary>The same for atomic databases.</summary>
-    public static readonly StoredType RedisAtomic = Redis with { Name = RedisEntry.AtomicType, Atomic = true };
+    public static readonly StoredType RedisAtomic = Redis with { Name = RedisTypes.Atomic, Atomic = true };
 
     /// <summary>True if its buckets are atomic.</summary>
     public bool Atomic { get; init; }
@@ -55,8 +55,8 @@ internal sealed record StoredType(string Name, string Datatype, int? Ttl, int NV
     /// <summary>The type that its first write creates; null for other names.</summary>
     public static StoredType? Offered(string name) => name switch
     {
-        RedisEntry.PlainType => Redis,
-        RedisEntry.AtomicType => RedisAtomic,
+        RedisTypes.Plain => Redis,
+        RedisTypes.Atomic => RedisAtomic,
         "lists" => new(name, "list", Ttl: null),
         "sortedsets" => new(name, "sortedset", Ttl: null),
         "documents" => new(name, "document", Ttl: null),

@@ -1,9 +1,10 @@
 using System.CommandLine;
-using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Paths;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Data;
 
@@ -136,7 +137,7 @@ internal static class TransferCommands
         var type = await StoredType.FindAsync(run.Node, run.TextOf(IntoType) ?? DocumentsType, run.TextOf(IntoBucket), cancel);
         if (type?.Indexes?.FirstOrDefault(ExtendedJson.LeadsIntoWrapper) is not { } index) return layout;
 
-        run.Output.Progress($"MongoDB's wrappers stay in the documents, because the index {FileKey.Quote(index)} needs them.");
+        run.Output.Progress($"MongoDB's wrappers stay in the documents, because the index {Excerpt.Quote(index)} needs them.");
         return layout with { KeepsWrappers = true };
     }
 }

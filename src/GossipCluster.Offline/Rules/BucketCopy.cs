@@ -130,7 +130,7 @@ internal sealed partial class BucketCopy
         var steps = Prepare(asked, putsCreate: replaced is null);
 
         // An edit that was allowed to create its document also accepts the one of another device.
-        var dependent = steps.Where((step, i) => step.Kind != StepKind.Edit || !asked[i].Parse().MayCreate());
+        var dependent = steps.Where((step, i) => step.Kind != StepKind.Edit || new ParsedEdit(asked[i]).Initial is null);
         long[] follows = _rules.FollowsCreations ? [.. dependent.Select(CreationBefore).OfType<long>().Distinct()] : [];
         var change = _lastOfRun is { } last
             ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows)

@@ -1,6 +1,6 @@
 using System.Text.Json;
-using GossipCluster.Cli.Backup;
-using GossipCluster.Cli.Transfer;
+using GossipCluster.Cli.DataTypes;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
@@ -114,7 +114,7 @@ public sealed class DocumentBackupTests : ClusterTest
         await RunAsync(node, "put", "documents", "b", "k", """{"new":1}""");
         await File.WriteAllTextAsync(ExportPath, """{"type":"documents","bucket":"b","key":"k","value":{},"indexes":["n"]}""", Cancel);
 
-        await writer.CreateDocumentAsync(new BackupKey(0, "documents", "b", "k", "document", JsonElement.Parse("""{"old":1}""")), Cancel);
+        await writer.CreateDocumentAsync(new KeyContent(0, "documents", "b", "k", "document", JsonElement.Parse("""{"old":1}""")), Cancel);
         var import = await GossipCli.RunAsync(node, ["import", ExportPath, "--create-types"], Cancel);
 
         Assert.Contains("line 1: indexes must be JSON pointers", import.Error, StringComparison.Ordinal);

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 
 namespace GossipCluster.Cli.Tests.Backup;
 
@@ -13,6 +14,6 @@ public sealed class KeyChangeTests
         Assert.Equal(new KeyChange("k", """...xxxxxxxxxxxxxx","total":2}""", """...xxxxxxxxxxxxxx","total":1}"""), change);
     }
 
-    private static BackupKey OrderWith(int total) =>
+    private static KeyContent OrderWith(int total) =>
         new(0, "documents", "b", "k", "document", JsonSerializer.SerializeToElement(new { note = new string('x', 100), total }));
 }

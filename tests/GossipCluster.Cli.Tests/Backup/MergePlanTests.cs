@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 
 namespace GossipCluster.Cli.Tests.Backup;
 
@@ -32,7 +33,7 @@ public sealed class MergePlanTests
 
     private static void AssertPlan(string type, string datatype, string old, string? present, string? written, string kept)
     {
-        var key = new BackupKey(0, type, "0", "k", datatype, JsonElement.Parse(old));
+        var key = new KeyContent(0, type, "0", "k", datatype, JsonElement.Parse(old));
 
         var plan = new MergePlan(key, present is null ? null : JsonElement.Parse(present));
 

@@ -59,6 +59,21 @@ public sealed class PutRunTests(FileTransferTests.OneNode shared) : IClassFixtur
         Assert.Equal(old, await redis.RunAsync(Reads));
     }
 
+    [Fact]
+    public async Task A_prefix_applies_to_the_bytes_of_a_binary_Redis_name()
+    {
+        LongTests.Require();
+        using var redis = await RedisClient.ConnectAsync(Node.RedisPort);
+        await Eventually.EqualAsync("+OK; +OK", _ => redis.RunAsync("SELECT 17; SET bread 1"), redis.Patience, Cancel);
+        await redis.RunAsync("EVAL redis.call('SET',string.char(255),1) 0");
+        await RunAsync(ExitCode.Done, "backup", "create", _scratch.PathOf("all"));
+        Assert.Equal(":2; +OK", await redis.RunAsync("DBSIZE; FLUSHDB"));
+
+        await RunAsync(ExitCode.Done, "backup", "show", _scratch.PathOf("all"), "redis-atomic", "17", "--prefix", "b", "--put");
+
+        Assert.Equal(":1", await redis.RunAsync("DBSIZE"));
+    }
+
     public void Dispose() => _scratch.Dispose();
 
     private async Task<CliResult> RunAsync(int expected, params string[] words)

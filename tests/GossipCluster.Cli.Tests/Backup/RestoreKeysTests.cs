@@ -1,4 +1,5 @@
 using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Backup;

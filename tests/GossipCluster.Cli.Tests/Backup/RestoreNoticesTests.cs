@@ -1,5 +1,6 @@
 using System.Net;
 using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Tests.Backup;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Tests.Palettes;
 using GossipCluster.Cli.Tests.Transfer;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
@@ -106,10 +107,10 @@ public sealed class RestoreRunTests : ClusterTest
         foreach (var node in cluster.Skip(1)) await node.KillAsync();
         using (var writer = new KeyWriter(client, RetryTimes.Default with { Patience = TimeSpan.Zero }, _ => { }))
         {
-            var key = new BackupKey(0, "counters", "b", "k0", "counter", JsonElement.Parse("7"));
+            var key = new KeyContent(0, "counters", "b", "k0", "counter", JsonElement.Parse("7"));
             await Assert.ThrowsAsync<CommandException>(() => writer.ReplaceAsync(key, Cancel));
 
-            List<BackupKey> group =
+            List<KeyContent> group =
             [
                 key,
                 key with { Type = "lists", Datatype = "list", Value = JsonElement.Parse("[\"y\"]") },

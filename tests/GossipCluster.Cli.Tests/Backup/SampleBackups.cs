@@ -4,6 +4,7 @@ using System.Text.Json;
 using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Backup.Encryption;
 using GossipCluster.Cli.Backup.Storage;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Commands.Security;
 
 namespace GossipCluster.Cli.Tests.Backup;
@@ -31,7 +32,7 @@ internal static class SampleBackups
     {
         await using var alone = await folder.Storage.LockAsync(Cancel);
         var draft = await folder.BeginAsync(IdOf(day), Cancel);
-        var head = JsonSerializer.Serialize(new BackupHead(string.Empty, [], 0) { Torn = isTorn }, BackupReader.Json);
+        var head = JsonSerializer.Serialize(new BackupHead(string.Empty, [], 0) { Torn = isTorn }, KeyContent.Json);
         var files = new List<BackupFile>();
         for (var partition = 0; partition < 2; partition++)
         {

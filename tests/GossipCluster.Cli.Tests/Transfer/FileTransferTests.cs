@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer;
 using GossipCluster.Cli.Transfer.Files;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 

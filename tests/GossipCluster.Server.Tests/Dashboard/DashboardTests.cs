@@ -1,3 +1,4 @@
+using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Tests.Http;
@@ -13,9 +14,25 @@ public sealed class DashboardTests
         await node.InitializeAsync();
         using var http = new HttpClient();
 
-        var script = await http.GetStringAsync(new Uri(node.Address, "/dashboard/key.js"), TestContext.Current.CancellationToken);
+        var script = await http.GetStringAsync(new Uri(node.Address, "/dashboard/operations.js"), TestContext.Current.CancellationToken);
 
         var names = Enum.GetValues<DataType>().Select(type => TypeJson.Of(type).Name);
-        Assert.All(names, name => Assert.Contains($"\n  {name}: {{", script, StringComparison.Ordinal));
+        Assert.All(names, name => Assert.Contains($"\"{name}\":[{{\"label\":", script, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Every_example_and_every_form_is_an_operation_of_its_type()
+    {
+        foreach (var type in TypeJson.All)
+        {
+            var bodies = type.Form.Select(Filled).Concat(type.Examples.Select(example => example.Json)).Select(Encoding.UTF8.GetBytes);
+            Assert.All(bodies, body => Assert.Null(OperationParser.Parse(type.Type, body, OperationLimits.Default, out _, out _)));
+        }
+    }
+
+    private static string Filled(FormOperation form)
+    {
+        var typed = form.Input == "text" ? "\"a_set\"" : "{}";
+        return form.Body.Replace("$", form.Example.Length > 0 ? form.Example : typed, StringComparison.Ordinal);
     }
 }

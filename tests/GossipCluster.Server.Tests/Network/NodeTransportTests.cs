@@ -241,7 +241,8 @@ public sealed class NodeTransportTests : IAsyncDisposable
               actor.provider = remote
               remote {
                 retry-gate-closed-for = 100ms
-                dot-netty.tcp { transport-class = "{{typeof(NodeTransport).AssemblyQualifiedName}}", hostname = 127.0.0.1, port = {{port}}, maximum-frame-size = 1MiB }
+                dot-netty.tcp.transport-class = "{{typeof(NodeTransport).AssemblyQualifiedName}}"
+                dot-netty.tcp { hostname = 127.0.0.1, port = {{port}}, maximum-frame-size = 1MiB }
                 dot-netty.tcp { public-port = {{publicPort}}, connection-timeout = {{timeout}} }
               }
             }

@@ -1,9 +1,11 @@
 using System.Collections;
 using System.Text.Json.Nodes;
+using Akka.Actor;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Settings;
 using GossipCluster.Node.Tests.Http;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace GossipCluster.Node.Tests.Telemetry;
 
@@ -23,6 +25,9 @@ public sealed class LocalCluster : IHttpNode, IAsyncLifetime
 
     /// <summary>All nodes. The first one has <see cref="Address"/>.</summary>
     public IReadOnlyList<LocalNode> Nodes { get; private set; } = [];
+
+    /// <summary>The ActorSystem of the first node.</summary>
+    public ActorSystem Actors => _nodes[0].Services.GetRequiredService<NodeRuntime>().System!;
 
     public async ValueTask InitializeAsync()
     {

@@ -1,3 +1,5 @@
+using GossipCluster.Cli.DataTypes;
+
 namespace GossipCluster.Cli.Transfer.Files;
 
 /// <summary>Says what the import has guessed about the columns of a table.</summary>
@@ -28,7 +30,7 @@ internal static class ColumnNotes
 
     private static string? List(string title, IEnumerable<CsvColumn> columns)
     {
-        var names = string.Join(", ", columns.Select(column => FileKey.Quote(column.Name)));
+        var names = string.Join(", ", columns.Select(column => Excerpt.Quote(column.Name)));
         return names.Length == 0 ? null : $"{title}: {names}.";
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -86,7 +87,7 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
         else
         {
             _texts++;
-            _firstText ??= $"line {line} has {FileKey.Quote(cell.Text)}";
+            _firstText ??= $"line {line} has {Excerpt.Quote(cell.Text)}";
             HasObjectIds |= !layout.KeepsWrappers && ExtendedJson.IdInCell(cell.Text) is not null;
         }
     }
@@ -98,7 +99,7 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
         IsNumber = cause is null && Numbers.Count > 0;
         IsBoolean = cause is null && _booleans > 0;
         if (cause is not null && Numbers.Count + _booleans >= _texts)
-            Surprise = $"The column {FileKey.Quote(Name)} is imported as text, because {cause}.";
+            Surprise = $"The column {Excerpt.Quote(Name)} is imported as text, because {cause}.";
     }
 
     /// <summary>True if the cell gives no member.</summary>
@@ -115,7 +116,7 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
     public string TextOf(CsvCell cell)
     {
         if (IsVerbatim) return cell.Text;
-        if (!IsNullWord(cell)) CsvText.RequireUndamaged(cell.Text, Name, $"add --text {FileKey.Quote(Name)}");
+        if (!IsNullWord(cell)) CsvText.RequireUndamaged(cell.Text, Name, $"add --text {Excerpt.Quote(Name)}");
         return HasObjectIds ? ExtendedJson.IdInCell(cell.Text) ?? cell.Text : cell.Text;
     }
 
@@ -153,7 +154,7 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
     {
         if (!Numbers.AllowLargeExponents) CsvText.RequireUndamaged(cell, Name, "add --decimal point or --decimal comma");
         return Numbers.JsonOf(cell, separator, markOfFile)
-            ?? throw new InvalidDataException($"{Name} is {FileKey.Quote(cell)}, which has more than one meaning. "
-                + $"For a number, add --decimal point or --decimal comma. For a text, add --text {FileKey.Quote(Name)}.");
+            ?? throw new InvalidDataException($"{Name} is {Excerpt.Quote(cell)}, which has more than one meaning. "
+                + $"For a number, add --decimal point or --decimal comma. For a text, add --text {Excerpt.Quote(Name)}.");
     }
 }

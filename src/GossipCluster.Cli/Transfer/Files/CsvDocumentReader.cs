@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -50,7 +51,7 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
     /// <summary>No name of a key has confirmed the header, so it could be the first row.</summary>
     private void CheckGuessedHeader()
     {
-        var names = FileKey.Quote(string.Join(", ", _header));
+        var names = Excerpt.Quote(string.Join(", ", _header));
         if (_header[0].Any(char.IsDigit) && !_header[0].Any(char.IsLetter))
             throw new InvalidDataException($"{names} looks like a row. {NoHeaderAdvice}");
 
@@ -77,7 +78,7 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
         var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var name in _header.Where(name => name.Length > 0))
         {
-            if (!names.Add(name)) throw new InvalidDataException($"The header has the column {FileKey.Quote(name)} twice.");
+            if (!names.Add(name)) throw new InvalidDataException($"The header has the column {Excerpt.Quote(name)} twice.");
         }
     }
 
@@ -128,7 +129,7 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
         }
 
         if (_header.Skip(Row.Length).FirstOrDefault(name => name.Length > 0) is { } missing)
-            throw new InvalidDataException($"The row ends before the column {FileKey.Quote(missing)}.");
+            throw new InvalidDataException($"The row ends before the column {Excerpt.Quote(missing)}.");
         if (_header.Zip(Row).All(pair => CsvHeader.ColumnOf(pair.First) == CsvHeader.ColumnOf(pair.Second.Text)))
             throw new InvalidDataException("The row repeats the header. Delete it.");
         if (Line == _lineOfTotal)
@@ -140,7 +141,7 @@ internal sealed class CsvDocumentReader(TextSource source, string? type, string?
     {
         var parts = Array.ConvertAll(_keyPlaces, place => KeyPartOf(_columns[place], Row[place]));
         if (Array.TrueForAll(parts, part => part.Length == 0))
-            throw new InvalidDataException($"The row has no key: {FileKey.Quote(layout.Key!)} is empty.");
+            throw new InvalidDataException($"The row has no key: {Excerpt.Quote(layout.Key!)} is empty.");
         return DocumentKeys.Combine(parts);
     }
 

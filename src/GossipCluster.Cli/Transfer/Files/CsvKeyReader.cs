@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -19,7 +20,7 @@ internal sealed class CsvKeyReader(TextSource source, string? type, string? buck
         CheckTotal();
         var encoding = Cell("encoding")?.Trim().ToLowerInvariant();
         if (encoding is not (null or "" or "base64"))
-            throw new InvalidDataException($"encoding is {FileKey.Quote(encoding)}. It must be base64, or empty for text.");
+            throw new InvalidDataException($"encoding is {Excerpt.Quote(encoding)}. It must be base64, or empty for text.");
         var datatype = Cell("datatype")?.Trim().ToLowerInvariant();
         if (!_isExport && (Cell("key") is ['\'', ..] || Cell("value") is ['\'', ..]))
             Note("Apostrophes are part of the texts. Only an export, which has the column 'datatype', loses those that it has added.");
@@ -47,7 +48,7 @@ internal sealed class CsvKeyReader(TextSource source, string? type, string? buck
 
         string[] used = _isExport ? [.. Known, .. SchemaMembers.Names] : Known;
         foreach (var column in _columns.Except(used, StringComparer.Ordinal).Where(column => column.Length > 0))
-            Note($"The column {FileKey.Quote(column)} is ignored.");
+            Note($"The column {Excerpt.Quote(column)} is ignored.");
         if (Array.Find(Known, column => Array.IndexOf(_columns, column) != Array.LastIndexOf(_columns, column)) is { } twice)
             throw new InvalidDataException($"The header has the column '{twice}' twice.");
         foreach (var (column, given) in ((string, string?)[])[("key", null), ("value", null), ("type", Type), ("bucket", Bucket)])
@@ -90,7 +91,7 @@ internal sealed class CsvKeyReader(TextSource source, string? type, string? buck
             }
             catch (Exception wrong) when (wrong is JsonException or InvalidOperationException)
             {
-                throw new InvalidDataException($"{name} is {FileKey.Quote(text)}, which is not valid JSON.", wrong);
+                throw new InvalidDataException($"{name} is {Excerpt.Quote(text)}, which is not valid JSON.", wrong);
             }
         }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using CsvHelper;
 using CsvHelper.Configuration;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -77,7 +78,7 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
     /// <summary>Says how the file is read.</summary>
     protected void NoteForm()
     {
-        var separator = Separator == '\t' ? "tabs" : FileKey.Quote($"{Separator}");
+        var separator = Separator == '\t' ? "tabs" : Excerpt.Quote($"{Separator}");
         var quoting = _quoting switch
         {
             CsvQuoting.Quotes => "Cells can be in quotes",
@@ -92,11 +93,11 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
     protected static void RequireNoOuterSpace(CsvCell cell, string column, string advice)
     {
         if (cell.IsQuoted || cell.Text.AsSpan().Trim().Length == cell.Text.Length) return;
-        throw new InvalidDataException($"{column} {FileKey.Quote(cell.Text)} begins or ends with a space. Remove the space, or {advice}.");
+        throw new InvalidDataException($"{column} {Excerpt.Quote(cell.Text)} begins or ends with a space. Remove the space, or {advice}.");
     }
 
     protected InvalidDataException TooManyCells() =>
-        new($"The row has more cells than the header names. A text or number with {FileKey.Quote($"{Separator}")} needs quotes.");
+        new($"The row has more cells than the header names. A text or number with {Excerpt.Quote($"{Separator}")} needs quotes.");
 
     private CsvHeader FindHeader(List<string> lines, NameList? needed)
     {
@@ -104,7 +105,7 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
         if (header is null)
         {
             throw new InvalidDataException(
-                $"There is no header with the {needed?.AsColumns}. The file begins with {FileKey.Quote(lines[0])}. {NoHeaderAdvice}");
+                $"There is no header with the {needed?.AsColumns}. The file begins with {Excerpt.Quote(lines[0])}. {NoHeaderAdvice}");
         }
 
         var places = needed?.PlacesIn(CsvHeader.CellsOf(lines[header.Line - 1], header.Separator)) ?? [];

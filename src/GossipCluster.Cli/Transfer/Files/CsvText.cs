@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -32,7 +33,7 @@ internal static partial class CsvText
     {
         if (!IsDamaged(cell)) return;
         throw new InvalidDataException(
-            $"{column} is {FileKey.Quote(cell)}, which a spreadsheet writes in place of the real text. Format the column as text, "
+            $"{column} is {Excerpt.Quote(cell)}, which a spreadsheet writes in place of the real text. Format the column as text, "
             + $"and enter it again. If this is the real value, {advice}.");
     }
 

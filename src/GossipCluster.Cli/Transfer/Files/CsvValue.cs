@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -38,7 +39,7 @@ internal sealed partial record CsvValue(string Text, bool IsBase64 = false)
             : Exponent().IsMatch(text) ? "A spreadsheet has shortened it, and digits may be lost. Format the column as a number."
             : Grouped().IsMatch(text) ? "Write a whole number without thousands separators, which mean decimals in other countries."
             : "It must be a whole number.";
-        throw new InvalidDataException($"{column} is {(text.Length == 0 ? "empty" : FileKey.Quote(text))}. {cause}");
+        throw new InvalidDataException($"{column} is {(text.Length == 0 ? "empty" : Excerpt.Quote(text))}. {cause}");
     }
 
     /// <summary>The value as JSON.</summary>
@@ -54,14 +55,14 @@ internal sealed partial record CsvValue(string Text, bool IsBase64 = false)
         {
             "TRUE" or "1" => true,
             "FALSE" or "0" => false,
-            _ => throw new InvalidDataException($"value is {FileKey.Quote(Text)}. A flag must be true or false."),
+            _ => throw new InvalidDataException($"value is {Excerpt.Quote(Text)}. A flag must be true or false."),
         }),
         _ => JsonSerializer.SerializeToElement(WholeOf(Text, "value")),
     };
 
     private static JsonElement Decode(string base64)
     {
-        if (!Base64.IsValid(base64)) throw new InvalidDataException($"encoding is base64, but value is {FileKey.Quote(base64)}.");
+        if (!Base64.IsValid(base64)) throw new InvalidDataException($"encoding is base64, but value is {Excerpt.Quote(base64)}.");
         var bytes = Convert.FromBase64String(base64);
         return JsonSerializer.SerializeToElement<object>(Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : new { base64 = bytes });
     }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -57,9 +58,7 @@ internal sealed record FileKey(string Type, string Bucket, string Key, string? D
         if (string.IsNullOrWhiteSpace(text)) return Never;
         var plain = text.Trim().ToUpperInvariant().Replace(' ', 'T').Replace("Z", "+00:00", StringComparison.Ordinal);
         return DateTimeOffset.TryParseExact(plain, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time) ? time
-            : throw new InvalidDataException($"expires is {Quote(text)}. Write a time with its zone, such as 2030-12-31T23:59:00Z.");
+            : throw new InvalidDataException(
+                $"expires is {Excerpt.Quote(text)}. Write a time with its zone, such as 2030-12-31T23:59:00Z.");
     }
-
-    /// <summary>The start of a text, for a message.</summary>
-    public static string Quote(string text) => $"'{Printable.Line(text.Length > 60 ? $"{text[..60]}…" : text)}'";
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -47,13 +48,13 @@ internal sealed class JsonKey(NameList names)
     };
 
     private static InvalidDataException Unfit(JsonElement value) =>
-        new($"The key must be a string or a number, or an object with such members, not {FileKey.Quote(value.GetRawText())}.");
+        new($"The key must be a string or a number, or an object with such members, not {Excerpt.Quote(value.GetRawText())}.");
 
     private static InvalidDataException NoKey(JsonElement document, string name, bool isFirst)
     {
         var members = document.EnumerateObject();
-        var present = FileKey.Quote(string.Join(", ", members.Select(member => member.Name)));
-        var problem = $"The object has no member {FileKey.Quote(name)} for its key. It has {present}.";
+        var present = Excerpt.Quote(string.Join(", ", members.Select(member => member.Name)));
+        var problem = $"The object has no member {Excerpt.Quote(name)} for its key. It has {present}.";
         if (document.TryGetProperty("_id", out _)) return new InvalidDataException($"{problem} For MongoDB's ids, use --key _id.");
 
         var mayBeEnvelope = isFirst && members.Any(member => member.Value.ValueKind == JsonValueKind.Array);

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -58,8 +59,8 @@ internal sealed class JsonLinesReader : KeyFileReader
         foreach (var member in json.EnumerateObject().Where(member => !Array.Exists(Members, member.NameEquals)))
         {
             if (Members.Contains(member.Name, StringComparer.OrdinalIgnoreCase))
-                throw new InvalidDataException($"Write the member {FileKey.Quote(member.Name)} in lower case.");
-            Note($"The member {FileKey.Quote(member.Name)} is ignored.");
+                throw new InvalidDataException($"Write the member {Excerpt.Quote(member.Name)} in lower case.");
+            Note($"The member {Excerpt.Quote(member.Name)} is ignored.");
         }
 
         var key = new FileKey(

@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -34,7 +35,7 @@ internal sealed class JsonObjects(TextReader text)
         var first = text.Peek();
         if (first == End) throw new InvalidDataException("The array has no closing bracket, so the file is probably incomplete.");
         if (first != '{')
-            throw new InvalidDataException($"A document must be a JSON object, but this begins with {FileKey.Quote($"{(char)first}")}.");
+            throw new InvalidDataException($"A document must be a JSON object, but this begins with {Excerpt.Quote($"{(char)first}")}.");
 
         _object.Clear();
         var depth = 0;

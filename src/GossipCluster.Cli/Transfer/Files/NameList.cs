@@ -1,3 +1,5 @@
+using GossipCluster.Cli.DataTypes;
+
 namespace GossipCluster.Cli.Transfer.Files;
 
 /// <summary>Names with commas between them, as in <c>--key order,line</c>. A name can contain commas too, so the file decides.</summary>
@@ -9,9 +11,9 @@ internal sealed class NameList(string text)
     private readonly string[] _parts = text.Split(',');
 
     /// <summary>For a message: <c>columns 'a' and 'b'</c>.</summary>
-    public string AsColumns => $"{(_parts.Length == 1 ? "column" : "columns")} {string.Join(" and ", _parts.Select(FileKey.Quote))}";
+    public string AsColumns => $"{(_parts.Length == 1 ? "column" : "columns")} {string.Join(" and ", _parts.Select(Excerpt.Quote))}";
 
-    /// <summary>The names, each as long as the file has one. What the file lacks is cut at every comma.</summary>
+    /// <summary>Splits the text at its commas, but not inside a name that the file has. The longest such name wins.</summary>
     public IEnumerable<string> Resolve(Func<string, bool> exists)
     {
         var start = 0;
@@ -34,7 +36,7 @@ internal sealed class NameList(string text)
     public int[] RequireIn(string[] header)
     {
         var missing = Resolve(name => PlaceOf(name, header) >= 0).FirstOrDefault(name => PlaceOf(name, header) < 0);
-        return missing is null ? PlacesIn(header) : throw new InvalidDataException($"The header has no column {FileKey.Quote(missing)}.");
+        return missing is null ? PlacesIn(header) : throw new InvalidDataException($"The header has no column {Excerpt.Quote(missing)}.");
     }
 
     private static int PlaceOf(string name, string[] header)

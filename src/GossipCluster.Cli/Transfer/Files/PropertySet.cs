@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -45,7 +46,7 @@ internal sealed class PropertySet
         foreach (var member in JsonValues.Fields(json, what))
         {
             if (!Defaults._values.ContainsKey(member.Name))
-                throw new InvalidDataException($"{what} has the unknown property {FileKey.Quote(member.Name)}.");
+                throw new InvalidDataException($"{what} has the unknown property {Excerpt.Quote(member.Name)}.");
 
             var isValid = member.Value.ValueKind switch
             {
@@ -53,7 +54,7 @@ internal sealed class PropertySet
                 JsonValueKind.String or JsonValueKind.True or JsonValueKind.False => member.Value.ToString().Length <= ValueLengthMax,
                 _ => false,
             };
-            if (!isValid) throw new InvalidDataException($"{member.Name} in {what} cannot be {FileKey.Quote(member.Value.GetRawText())}.");
+            if (!isValid) throw new InvalidDataException($"{member.Name} in {what} cannot be {Excerpt.Quote(member.Value.GetRawText())}.");
         }
 
         // The copy does not keep the whole line in memory.

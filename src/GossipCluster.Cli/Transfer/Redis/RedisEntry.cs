@@ -7,12 +7,6 @@ namespace GossipCluster.Cli.Transfer.Redis;
 /// <param name="Expires">When it expires; null if it does not.</param>
 internal sealed record RedisEntry(int Database, byte[] Name, RedisData Value, DateTimeOffset? Expires = null)
 {
-    /// <summary>The bucket type of the databases 0 to 15.</summary>
-    public const string PlainType = "redis";
-
-    /// <summary>The bucket type of the databases 16 to 31.</summary>
-    public const string AtomicType = "redis-atomic";
-
     /// <summary>The field with the last id of a stream, which no other key has.</summary>
     public const string StreamField = "stream_register";
 

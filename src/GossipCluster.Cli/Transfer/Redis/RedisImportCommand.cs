@@ -1,7 +1,7 @@
 using System.CommandLine;
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Paths;
+using GossipCluster.Cli.Writing;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Authentication;
-using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
-using GossipCluster.Cli.Backup;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
 using StackExchange.Redis;
@@ -275,7 +275,7 @@ internal sealed class RedisTarget : IAsyncDisposable
         // Only a Redis command creates the bucket type.
         if (!_hasType) await ExistsAsync(entry.Database, entry.Name, cancel);
         _hasType = true;
-        var type = _isAtomic ? RedisEntry.AtomicType : RedisEntry.PlainType;
+        var type = _isAtomic ? RedisTypes.Atomic : RedisTypes.Plain;
         var key = new DataKey(type, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
         var value = new Replacement(key, "map", expires, entry.PartsAsync().Select(RedisOperations.Of));

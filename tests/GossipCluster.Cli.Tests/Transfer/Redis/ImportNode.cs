@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
 using GossipCluster.MultiNode.TestKit;

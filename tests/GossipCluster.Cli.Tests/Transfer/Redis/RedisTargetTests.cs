@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
-using GossipCluster.Cli.Backup;
 using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 
