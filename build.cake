@@ -125,8 +125,8 @@ Task("EndToEnd")
     .Description("Real processes under load and kills: --seconds=N of load (default 30).")
     .Does(() => Run(
         "dotnet",
-        "run -c Release --project tests/GossipCluster.EndToEnd.Tests",
-        new Dictionary<string, string> { ["GOSSIPCLUSTER_LOAD_SECONDS"] = $"{seconds}" }));
+        "run -c Release --project tests/GossipCluster.EndToEnd.Tests -- -class *.KillTests -class *.PauseTests",
+        new Dictionary<string, string> { ["GOSSIPCLUSTER_LONG"] = "1", ["GOSSIPCLUSTER_LOAD_SECONDS"] = $"{seconds}" }));
 
 Task("SplitClusters")
     .Description("The splits of Akka.Cluster by restarts inside a cut.")
@@ -151,7 +151,12 @@ Task("Nemesis")
     .Does(() => Run(
         "dotnet",
         "run -c Release --project tests/GossipCluster.EndToEnd.Tests -- -diagnostics -class *.NemesisTests",
-        new Dictionary<string, string> { ["GOSSIPCLUSTER_NEMESIS_SECONDS"] = $"{seconds}", ["GOSSIPCLUSTER_NEMESIS_SEED"] = $"{seed}" }));
+        new Dictionary<string, string>
+        {
+            ["GOSSIPCLUSTER_LONG"] = "1",
+            ["GOSSIPCLUSTER_NEMESIS_SECONDS"] = $"{seconds}",
+            ["GOSSIPCLUSTER_NEMESIS_SEED"] = $"{seed}",
+        }));
 
 Task("Healing")
     .Description("How long healing takes after each kind of fault; with a cut of ten minutes among them.")

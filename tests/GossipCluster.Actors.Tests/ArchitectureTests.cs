@@ -5,6 +5,7 @@ namespace GossipCluster.Actors.Tests;
 
 public sealed class ArchitectureTests
 {
+    [Slow]
     [Fact(DisplayName = "Each folder of Actors uses only those before it")]
     public void Folders_are_in_order() =>
         Assert.Empty(FolderOrder.ViolationsIn(

@@ -4,6 +4,7 @@ namespace GossipCluster.Cli.Tests;
 
 public sealed class ArchitectureTests
 {
+    [Slow]
     [Fact(DisplayName = "Each folder of Cli uses only those before it")]
     public void Folders_are_in_order() =>
         Assert.Empty(FolderOrder.ViolationsIn(

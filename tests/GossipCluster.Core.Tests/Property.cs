@@ -1,4 +1,5 @@
 using CsCheck;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Core.Tests;
 
@@ -19,7 +20,7 @@ internal static class Property
             return;
         }
 
-        for (uint i = 0; i < times; i++)
+        for (uint i = 0; i < LongTests.Cases(times); i++)
         {
             var random = new PCG(i, 20_260_101);
             var seed = random.ToString();

@@ -2,6 +2,7 @@ namespace GossipCluster.Embedded.Tests;
 
 public sealed class LogTests
 {
+    [Slow]
     [Fact]
     public async Task The_category_is_the_only_prefix_of_a_line()
     {

@@ -21,6 +21,7 @@ public sealed class WithoutExtrasTests(Application application) : IClassFixture<
         }
     }
 
+    [Slow]
     [Theory]
     [InlineData("dashboard", HttpStatusCode.OK, "<html")]
     [InlineData("cluster/overview", HttpStatusCode.OK, "n1")]
@@ -40,6 +41,7 @@ public sealed class WithoutExtrasTests(Application application) : IClassFixture<
         Assert.Contains(text, await answer.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
     }
 
+    [Slow]
     [Fact]
     public async Task A_node_that_is_not_ready_refuses_writes()
     {

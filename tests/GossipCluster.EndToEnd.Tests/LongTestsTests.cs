@@ -22,4 +22,28 @@ public sealed class LongTestsTests
     [InlineData("6")]
     [InlineData("all")]
     public void A_fifth_that_does_not_exist_is_an_error(string text) => Assert.Throws<FormatException>(() => LongTests.ParseFifth(text));
+
+    [Slow]
+    [Fact]
+    public void A_slow_test_runs_only_on_request() => Assert.True(LongTests.AreRequested);
+
+    [Fact]
+    public void A_test_may_start_processes_only_on_request() => Assert.Equal(LongTests.AreRequested, MayStartProcesses());
+
+    [Quick]
+    [Fact]
+    public void A_quick_test_may_always_start_processes() => Assert.True(MayStartProcesses());
+
+    private static bool MayStartProcesses()
+    {
+        try
+        {
+            LongTests.RequireUnlessQuick();
+            return true;
+        }
+        catch (Xunit.Sdk.SkipException)
+        {
+            return false;
+        }
+    }
 }

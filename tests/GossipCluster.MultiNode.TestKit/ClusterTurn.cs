@@ -18,6 +18,7 @@ public sealed class ClusterTurn : IDisposable
     /// <summary>Waits for a permit. End the test's clusters before you dispose the permit.</summary>
     public static ClusterTurn Take()
     {
+        LongTests.RequireUnlessQuick();
         var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "gossip-test-turns")).FullName;
 
         // Waits after a release, so that other test processes get a permit.

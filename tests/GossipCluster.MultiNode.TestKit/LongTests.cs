@@ -36,9 +36,20 @@ public static class LongTests
     /// <param name="inEveryFifth">True for the few tests that run whichever fifth is selected.</param>
     public static void Require(bool inEveryFifth = false)
     {
-        Assert.SkipUnless(AreRequested, "This is a long test. To run it, set GOSSIPCLUSTER_LONG=1.");
+        Assert.SkipUnless(AreRequested, "This is not a quick test. To run it, set GOSSIPCLUSTER_LONG=1.");
         Assert.SkipUnless(inEveryFifth || IsInSelectedFifth, "This long test is in another fifth. To run all, use .ci/run --all.");
     }
+
+    /// <summary>For code that starts a process or a server: makes the test slow, unless it is marked as quick or explicit.</summary>
+    /// <remarks>A fixture cannot skip its tests in this way. Mark it as slow instead.</remarks>
+    public static void RequireUnlessQuick()
+    {
+        if (TestContext.Current.Test is not { TestCase.Explicit: false } test) return;
+        if (!test.Traits.ContainsKey("Quick")) Require(inEveryFifth: true);
+    }
+
+    /// <summary>How many random cases to run: a tenth in a plain <c>dotnet test</c>, and otherwise all.</summary>
+    public static int Cases(int count) => AreRequested ? count : Math.Max(1, count / 10);
 
     /// <summary>The fifth of a test, from 1 to 5. It is the same in every process, and does not change when tests are added.</summary>
     public static int FifthOf(string name)

@@ -34,6 +34,7 @@ public static class Platform
     /// <summary>The path of an installed program. Skips the test if the PATH has none.</summary>
     public static string Require(string program)
     {
+        LongTests.RequireUnlessQuick();
         var file = IsUnix ? program : $"{program}.exe";
         var folders = (Environment.GetEnvironmentVariable("PATH") ?? string.Empty).Split(Path.PathSeparator);
         var path = folders.Select(folder => Path.Combine(folder, file)).FirstOrDefault(File.Exists);
@@ -73,6 +74,7 @@ public static class Platform
     /// <summary>Starts a program. A missing tool skips the test. A missing <c>dotnet</c> or a wrong full path fails it.</summary>
     public static Process Start(ProcessStartInfo start)
     {
+        LongTests.RequireUnlessQuick();
         if (start.FileName != "dotnet" && !Path.IsPathRooted(start.FileName)) start.FileName = Require(start.FileName);
         return Process.Start(start) ?? throw new InvalidOperationException($"{start.FileName} could not be started.");
     }

@@ -53,6 +53,7 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     /// <param name="binary">GossipCluster.Node.dll or a stand-in. Null: the node from the same build.</param>
     public static ProcessCluster Start(int nodes, ClusterPlan plan, string? binary = null)
     {
+        LongTests.RequireUnlessQuick();
         var folder = Directory.CreateTempSubdirectory("gossip-test-").FullName;
         var node = new NodeBinary(binary ?? BuiltAlong);
         var cluster = new ProcessCluster(folder, node, plan, [.. Enumerable.Range(1, nodes).Select(number =>

@@ -198,6 +198,7 @@ public sealed class OfflineBucketTests : DeviceTest
         static JsonObject Nested(int depth) => depth == 1 ? [] : new() { ["a"] = Nested(depth - 1) };
     }
 
+    [Slow]
     [Fact]
     public async Task A_document_that_is_too_large_for_devices_is_named_and_stops_no_sync()
     {

@@ -54,6 +54,7 @@ public sealed class TypedChangesTests : DeviceTest
         Assert.Equal(int.MaxValue, CountIn(shop));
     }
 
+    [Slow]
     [Fact]
     public void A_change_allocates_no_more_when_the_collections_of_its_document_have_grown()
     {

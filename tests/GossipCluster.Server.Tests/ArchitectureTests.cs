@@ -6,6 +6,7 @@ namespace GossipCluster.Node.Tests;
 
 public sealed partial class ArchitectureTests
 {
+    [Slow]
     [Fact(DisplayName = "Each folder of Server uses only those before it")]
     public void Folders_are_in_order() =>
         Assert.Empty(FolderOrder.ViolationsIn(

@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace GossipCluster.Node.Tests;
 
 /// <summary>Stops or suspends the actors of a node, one at a time.</summary>
+[Slow]
 public sealed class PartFaultSpec : IAsyncLifetime, IHttpNode
 {
     // Usually 2 s are enough, but other tests may keep the machine busy.

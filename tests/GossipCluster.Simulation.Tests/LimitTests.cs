@@ -19,7 +19,7 @@ public sealed class LimitTests
 
     [Fact]
     public void Random_runs_sell_nothing_twice_and_everything_in_the_end() =>
-        Seeds.Run(Seeds.Slow(100), Promise.OfLimits, (seed, trace) => new LimitRun(seed, trace: trace));
+        Seeds.Run(countDefault: 100, Promise.OfLimits, (seed, trace) => new LimitRun(seed, trace: trace));
 
     [Theory]
     [InlineData(Mutant.NoCensus, "is oversold", 22)]

@@ -28,6 +28,7 @@ public sealed class RegionTests
     public void Seeds_in_regions_keep_every_invariant() =>
         Seeds.Run(Seeds.AreLong ? 400 : 100, Promise.OfRegions, (seed, trace) => new Simulation(SimPlan.Of(seed).InRegions(), trace));
 
+    [Slow]
     [Fact]
     public void Five_regions_keep_every_invariant() => Seeds.Run(Seeds.AreLong ? 20 : 5, Promise.OfRegions, (seed, trace) => new Simulation(
         SimPlan.Of(seed).InRegions() with { Regions = 5, Nodes = 15, FirstMembers = 12 + (seed % 4), EventsMax = 2_000_000 }, trace));
@@ -38,6 +39,7 @@ public sealed class RegionTests
         Assert.Throws<InvariantException>(new LocalRequests(new RegionScenario(Mutant.RemoteIsLocal).World).Run).Message,
         StringComparison.Ordinal);
 
+    [Slow]
     [Fact]
     public void Limits_in_regions_sell_nothing_twice() =>
         Seeds.Run(Seeds.AreLong ? 60 : 20, Promise.OfLimits, (seed, trace) => new LimitRun(seed, trace: trace, inRegions: true));
@@ -46,6 +48,7 @@ public sealed class RegionTests
     public void Redis_commands_in_regions_take_effect_once() =>
         Seeds.Run(Seeds.AreLong ? 60 : 20, Promise.OfRedis, (seed, trace) => new RedisRun(seed, trace: trace, inRegions: true));
 
+    [Slow]
     [Theory]
     [InlineData(444, 3)] // A read that goes on in another region lacks a delete of its own one.
     [InlineData(824, 7)] // The ring shrinks to one member that has not synced.
@@ -95,6 +98,7 @@ public sealed class RegionTests
         Assert.InRange(crossings.Count(message => message.Content is PeerMessage.Know), 1, 6 * 3 * 15);
     }
 
+    [Slow]
     [Fact]
     public void What_was_written_during_a_cut_crosses_once_after_it()
     {
@@ -117,6 +121,7 @@ public sealed class RegionTests
         Assert.Equal(100, crossings.Sum(RecordsIn));
     }
 
+    [Slow]
     [Theory]
     [InlineData(2)]
     [InlineData(24, Explicit = true)]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -8,7 +9,7 @@ public sealed class RingChangeTests
     public void Reads_include_all_acknowledged_writes_while_the_ring_changes_and_nodes_are_slow()
     {
         var missed = new ConcurrentBag<string>();
-        Parallel.For(0, Seeds.AreLong ? 200 : 20, LowPriority.OneThreadPerCore, seed =>
+        Parallel.For(0, Seeds.AreLong ? 200 : LongTests.Cases(20), LowPriority.OneThreadPerCore, seed =>
         {
             var run = new RingChangeRun(seed);
             run.Run();

@@ -21,12 +21,10 @@ internal static class Seeds
     private const int JudgedCountMin = 100;
     private const int FailuresMax = 20;
     private const int SearchedMax = 400;
+    private const int QuickCount = 2;
 
     /// <summary>True if the current test runs in its long form.</summary>
     public static bool AreLong => LongTests.AreOn;
-
-    /// <summary>The count for slow seeds: all of them beside the long tests, and otherwise a quarter.</summary>
-    public static int Slow(int count) => LongTests.AreRequested ? count : count / 4;
 
     /// <summary>Runs the seeds that GOSSIPCLUSTER_FIRST_SEED and GOSSIPCLUSTER_SEEDS select, and prints what was checked.</summary>
     /// <remarks>
@@ -34,7 +32,7 @@ internal static class Seeds
     /// whether checks are effective, because a few hundred arbitrary seeds could miss that bound by chance.
     /// A single seed also prints its trace.
     /// </remarks>
-    /// <param name="countDefault">The number of seeds.</param>
+    /// <param name="countDefault">The number of seeds. A plain <c>dotnet test</c> runs only the first few.</param>
     /// <param name="promises">Each must be checked effectively.</param>
     /// <param name="create">Creates the run of a seed, with or without a trace.</param>
     public static void Run(int countDefault, Promise[] promises, Func<int, bool, ISeededRun> create)
@@ -46,13 +44,15 @@ internal static class Seeds
             return;
         }
 
-        RunRange(0, countDefault, promises, create, isJudged: true);
-        if (first != 0) RunRange(first, countDefault, promises, create, isJudged: false);
+        var chosen = LongTests.AreRequested ? countDefault : QuickCount;
+        RunRange(0, chosen, promises, create, isJudged: true);
+        if (first != 0) RunRange(first, chosen, promises, create, isJudged: false);
     }
 
     /// <summary>Checks that a seed detects a mutant. Other code gives other runs, so the next seeds are tried too.</summary>
     public static void AssertAny(int known, Func<int, bool> detects)
     {
+        LongTests.Require(inEveryFifth: true);
         var seed = Enumerable.Range(known, SearchedMax).FirstOrDefault(detects, -1);
         Assert.True(seed >= 0, $"None of {SearchedMax} seeds from {known} on detects the mutant.");
         if (seed != known) TestContext.Current.TestOutputHelper!.WriteLine($"Start at seed {seed} instead of {known}.");
@@ -90,6 +90,6 @@ internal static class Seeds
         return $"{again.World.Plan}\n{again.World.TraceText}\n{ending}\n\n{string.Join('\n', list)}";
     }
 
-    private static int? Setting(string name) =>
+    public static int? Setting(string name) =>
         int.TryParse(Environment.GetEnvironmentVariable(name), CultureInfo.InvariantCulture, out var value) ? value : null;
 }

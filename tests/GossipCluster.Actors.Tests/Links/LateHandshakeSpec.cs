@@ -21,6 +21,7 @@ public sealed class LateHandshakeSpec : IAsyncDisposable
     private readonly Node _a = new("a");
     private readonly Node _b = new("b");
 
+    [Slow]
     [Fact(DisplayName = "If a connection attempt is accepted after its caller gave up, the open connection stops working, and the link resets it")]
     public async Task A_late_handshake()
     {

@@ -46,6 +46,7 @@ public sealed class MembershipSpec
         await EventuallyAsync("one cluster", () => all.All(node => node.Directory.Table.Equals(n1.Directory.Table)));
     }
 
+    [Slow]
     [Fact(DisplayName = "The links are told of a member that misses the heartbeats of Akka.Cluster, until it is downed")]
     public async Task A_member_is_silent()
     {
@@ -60,6 +61,7 @@ public sealed class MembershipSpec
         await EventuallyAsync("no longer asked", () => n1.Silent.Last().Addresses.Count == 0);
     }
 
+    [Slow]
     [Fact(DisplayName = "A node that restarts at another address keeps its place in the ring, and its former member is downed")]
     public async Task A_node_moves()
     {
@@ -80,6 +82,7 @@ public sealed class MembershipSpec
         await EventuallyAsync("the former member gone", () => n1.Up == expected && n2.Up == expected && moved.Up == expected, () => $"{n1.Up} | {n2.Up} | {moved.Up}");
     }
 
+    [Slow]
     [Fact(DisplayName = "The member of a dead node is downed once the node is removed from the ring")]
     public async Task A_dead_node_is_removed()
     {
@@ -93,6 +96,7 @@ public sealed class MembershipSpec
         await EventuallyAsync("the member gone", () => n1.Up == $"n1@{n1.Port}", () => n1.Up);
     }
 
+    [Slow]
     [Fact(DisplayName = "If all nodes restart except the first seed, the node whose name comes first joins itself, and the other joins it")]
     public async Task The_first_seed_stays_dead()
     {

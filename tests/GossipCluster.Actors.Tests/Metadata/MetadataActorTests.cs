@@ -212,6 +212,7 @@ public sealed class MetadataActorTests : TestKit
         Assert.Equal("quorum", after.PropertiesOf(after.Find("sets")!, "c").Quorums.W.ToString());
     }
 
+    [Slow]
     [Fact(DisplayName = "A first seed waits for the others, and forms the cluster when they are silent")]
     public async Task A_first_seed_waits()
     {
@@ -545,6 +546,7 @@ public sealed class MetadataActorTests : TestKit
 
     private void NobodyListensAt(Address address) => Fail(address, $"{new SocketException((int)SocketError.ConnectionRefused).Message} {address}");
 
+    [Slow]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -14,6 +14,7 @@ public sealed class LuaEngineTests
     // Takes as many megabytes as its argument says, and then waits for the reply to a command.
     private const string Hold = "local t = {} for i = 1, ARGV[1] do t[i] = ('x'):rep(1e6) end redis.call('ping') return #t";
 
+    [Slow]
     [Theory]
     [InlineData("while true do end")]
     [InlineData("while true do pcall(function() while true do end end) end")]

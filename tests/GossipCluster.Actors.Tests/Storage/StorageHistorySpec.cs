@@ -9,6 +9,7 @@ using Record = GossipCluster.Core.Data.Items.Record;
 namespace GossipCluster.Actors.Tests.Storage;
 
 /// <summary>Random histories: every kind of record, snapshots, cuts, stops and kills. The storage reads back exactly what was written.</summary>
+[Slow]
 public sealed class StorageHistorySpec
 {
     private const int StepCount = 200;

@@ -7,6 +7,7 @@ using GossipCluster.Core.Shards.Hosting;
 namespace GossipCluster.Actors.Tests.Storage;
 
 /// <summary>After a rewrite, the files have nothing that the replicas have forgotten.</summary>
+[Slow]
 public sealed class StorageRewriteSpec
 {
     [Theory]

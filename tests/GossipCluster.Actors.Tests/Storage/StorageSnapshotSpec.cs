@@ -7,6 +7,7 @@ using GossipCluster.Core.Shards.Hosting;
 namespace GossipCluster.Actors.Tests.Storage;
 
 /// <summary>Snapshots, and cutting the log behind them.</summary>
+[Slow]
 public sealed class StorageSnapshotSpec
 {
     private static readonly ReplicaAddress Idle = new(3, 0);

@@ -6,6 +6,7 @@ using GossipCluster.Core.Shards.Hosting;
 namespace GossipCluster.Actors.Tests.Storage;
 
 /// <summary>The space of deleted keys comes back without further writes.</summary>
+[Slow]
 public sealed class StorageSpaceSpec
 {
     private const int KeyCount = 80;

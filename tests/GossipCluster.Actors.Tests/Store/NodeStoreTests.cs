@@ -101,6 +101,7 @@ public sealed class NodeStoreTests
         Assert.Equal(["a1=2"], await watcher.ReadAsync(1));
     }
 
+    [Slow]
     [Fact]
     public async Task A_slow_watcher_learns_how_many_keys_it_missed_and_receives_them_later()
     {

@@ -52,6 +52,7 @@ public sealed class AtomicBucketTests : ClusterTest
     [Fact]
     public async Task An_export_keeps_a_type_atomic_and_says_that_it_leaves_out_the_atomic_databases()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(1, Small);
         var export = Path.Combine(_folder, "export.jsonl");
         using var client = await ConnectAsync(cluster[0]);
@@ -66,6 +67,7 @@ public sealed class AtomicBucketTests : ClusterTest
     [Fact]
     public async Task Keys_come_back_without_an_expiry_and_a_stream_keeps_its_last_id()
     {
+        TakesLong();
         var cluster = await StartCompleteAsync(2, Small);
         var backup = Path.Combine(_folder, "backup");
         var export = Path.Combine(_folder, "export.jsonl");

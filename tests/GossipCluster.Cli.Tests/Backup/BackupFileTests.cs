@@ -34,6 +34,7 @@ public sealed class BackupFileTests : IDisposable
         Assert.Contains("is damaged", refusal.Message, StringComparison.Ordinal);
     }
 
+    [Slow]
     [Theory]
     [InlineData("", "is damaged")]
     [InlineData(Head + "\n", "too much for the memory")]

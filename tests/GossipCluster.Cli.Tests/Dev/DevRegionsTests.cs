@@ -13,6 +13,7 @@ public sealed class DevRegionsTests
     [Fact]
     public async Task Commands_and_metrics_show_the_regions_and_what_a_cut_holds_back()
     {
+        LongTests.Require();
         await using var dev = new GossipDev("--regions", "eu,us", "--nodes", "2", "--latency", "80ms");
         using var http = new HttpClient { BaseAddress = await dev.ReadyAsync(Cancel) };
         var node = $"http://127.0.0.1:{dev.HttpPort}";

@@ -4,6 +4,7 @@ using GossipCluster.Commands;
 
 namespace GossipCluster.Cli.Tests.Kubernetes;
 
+[Slow]
 public sealed class CertificatesTests
 {
     private static readonly DateTimeOffset Start = new(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -76,6 +76,7 @@ public sealed class CommandLineTests : IDisposable
         Assert.Contains("Lower --batch", _printed.ToString(), StringComparison.Ordinal);
     }
 
+    [Slow]
     [Fact]
     public async Task No_generated_command_line_ends_in_an_exception_or_in_a_control_character()
     {

@@ -5,6 +5,7 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.Cli.Tests.Palettes;
 
 /// <summary>Three real nodes that the tests of this folder share. Each test leaves them as it found them.</summary>
+[Slow]
 public sealed class OperatedCluster : IAsyncLifetime
 {
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(60) };

@@ -16,6 +16,7 @@ public sealed class ServeCommandTests : IDisposable
         "--http", $"http://127.0.0.1:{_ports.First}", "--remote", $"127.0.0.1:{_ports.First + 1}",
     ];
 
+    [Quick]
     [Fact]
     public async Task The_process_becomes_the_node_and_stops_cleanly_on_SIGTERM()
     {
@@ -39,6 +40,7 @@ public sealed class ServeCommandTests : IDisposable
         Assert.Equal((7, "", "This stand-in was told to die.\n"), await node.EndAsync(Cancel));
     }
 
+    [Quick]
     [Fact]
     public async Task Help_lists_the_options_of_the_node()
     {

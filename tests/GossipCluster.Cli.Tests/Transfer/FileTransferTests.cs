@@ -313,6 +313,7 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     private GossipClusterClient FaultyClient(Func<bool> fails, string? answer = null) =>
         new(Node.Client.Options with { Handler = () => new Faulty(fails, answer) });
 
+    [Slow]
     public sealed class OneNode : IAsyncLifetime
     {
         public ProcessCluster Cluster { get; } = ProcessCluster.Start(1, Plan with { Redis = true });

@@ -59,6 +59,7 @@ public sealed class SearchTests
 
     public static TheoryData<PaxosMutant> Mutants => [.. Enum.GetValues<PaxosMutant>().Skip(1)];
 
+    [Slow]
     [Theory]
     [MemberData(nameof(SmallNames))]
     public void Small_bounds_keep_all_promises(string name) => AssertKept(Small[name]);
@@ -75,6 +76,7 @@ public sealed class SearchTests
     public void A_failover_and_a_reconfiguration_keep_all_promises_through_any_fault() =>
         AssertKept(new Bounds { Terms = "B", Batches = "AB", Attempts = "B", FaultsMax = 1 });
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Mutants))]
     public void The_search_finds_a_broken_rule(PaxosMutant mutant) => Assert.NotNull(Run(BoundsOfMutants[mutant], mutant).Counterexample);

@@ -94,6 +94,7 @@ public sealed class QueryTests : IDisposable
         Assert.Equal("a", await KeysAsync(order => order.Total, new()));
     }
 
+    [Slow]
     [Fact]
     public async Task A_real_node_has_its_declared_indexes_at_the_start()
     {

@@ -19,7 +19,7 @@ public sealed class DecidingNemesisTests(ITestOutputHelper output) : ClusterTest
     public async Task Locks_leases_jobs_and_counters_have_one_winner_under_random_faults()
     {
         var seconds = NemesisTests.Setting("SECONDS");
-        if (seconds is null) TakesLong(inEveryFifth: true);
+        TakesLong(inEveryFifth: true);
         var duration = TimeSpan.FromSeconds(seconds ?? NemesisTests.SecondsDefault);
         var plan = NemesisPlan.Of(NemesisTests.Setting("SEED") ?? 1, duration, Nodes);
         output.WriteLine(plan.ToString());

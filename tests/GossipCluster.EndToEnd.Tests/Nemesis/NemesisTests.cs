@@ -37,7 +37,7 @@ public sealed class NemesisTests : ClusterTest
     public async Task Random_faults_under_a_mixed_load_break_no_promise()
     {
         var seconds = Setting("SECONDS");
-        if (seconds is null) TakesLong(inEveryFifth: true);
+        TakesLong(inEveryFifth: true);
         var plan = NemesisPlan.Of(Setting("SEED") ?? 1, TimeSpan.FromSeconds(seconds ?? SecondsDefault), Nodes);
         TestContext.Current.TestOutputHelper?.WriteLine(plan.ToString());
         var cluster = Start(Nodes, Plan);

@@ -35,7 +35,7 @@ public sealed class RetryTests : ClusterTest
     public async Task Writes_take_effect_once_however_often_they_are_sent()
     {
         var count = Setting("GOSSIPCLUSTER_RETRIES");
-        if (count is null) TakesLong();
+        TakesLong();
         var cluster = Start(Nodes, new ClusterPlan { LinkFaults = true });
         await cluster.WaitRingCompleteAsync(StartPatience, Cancel);
         await CreateTypeAsync(cluster[0], "once", "counter", timeToLive: 100_000);

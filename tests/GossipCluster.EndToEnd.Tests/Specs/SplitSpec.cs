@@ -99,6 +99,7 @@ public abstract class SplitSpec : MultiNodeSpec
         });
     }
 
+    [Quick]
     [Fact(DisplayName = "Both sides of a split write and remove the same keys: counters are exact, concurrent adds win, and removed elements do not return")]
     public Task Both_sides_write_the_same() => PlayAsync(Three, async play =>
     {

@@ -116,6 +116,7 @@ public sealed class OfflineAccessTests : EndpointTest
         Assert.Equal(Enumerable.Repeat("forbidden", 500), upload.Outcomes);
     }
 
+    [Slow]
     [Theory]
     [InlineData("""{"key":"new","op":{"put":{"a":1}},"if_none_match":"*"}""", """Create new {"a":1}""")]
     [InlineData("""{"key":"k","op":{"put":{"a":1}},"if_none_match":"1f"}""", """Replace k {"a":1}""")]

@@ -82,6 +82,7 @@ public sealed class BucketCopyTests
     }
 
     /// <summary>Allocated bytes measure the work, because they do not depend on the machine's load.</summary>
+    [Slow]
     [Fact]
     public void The_work_for_each_increment_does_not_grow_with_the_outbox()
     {

@@ -12,7 +12,7 @@ public sealed class DocumentDraftTests : DeviceTest
     public async Task Random_steps_have_the_same_result_as_on_a_node()
     {
         HashSet<string?> errors = [];
-        var seeds = LongTests.AreOn ? 2_000 : 100;
+        var seeds = LongTests.AreOn ? 2_000 : LongTests.Cases(100);
         for (var seed = 0; seed < seeds; seed++)
         {
             var steps = new RandomSteps(seed) { Overflows = true };

@@ -5,6 +5,7 @@ namespace GossipCluster.Offline.Tests.Rules;
 
 public sealed class DocumentViewTests
 {
+    [Slow]
     [Fact]
     public void Summaries_and_the_cache_show_what_the_steps_give_one_by_one()
     {

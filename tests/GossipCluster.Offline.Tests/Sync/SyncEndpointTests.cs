@@ -8,6 +8,7 @@ public sealed class SyncEndpointTests() : DeviceTest(port => port.UseHttps(Certi
 {
     private static readonly X509Certificate2 Certificate = CreateCertificate();
 
+    [Slow]
     [Fact]
     public async Task Over_HTTPS_an_upload_that_ends_a_poll_keeps_the_connection()
     {

@@ -163,6 +163,7 @@ public sealed class SyncRoundTests : DeviceTest
         static HttpResponseMessage Limited() => new(HttpStatusCode.TooManyRequests) { Headers = { RetryAfter = new(TimeSpan.Zero) } };
     }
 
+    [Slow]
     [Fact]
     public async Task A_download_of_many_replies_goes_on_after_each_failure()
     {

@@ -123,8 +123,6 @@ public abstract class KubernetesTest
     {
         KubernetesTools.Require("kube-apiserver");
         NamespaceNetwork.Require();
-        await using var turn = new MachineTurn();
-        await turn.InitializeAsync();
 
         var folder = Directory.CreateTempSubdirectory("gossip-kubernetes-");
         try

@@ -6,6 +6,7 @@ public sealed class CSharpExampleTests
 {
     public static TheoryData<string> Pages => [.. Page.All.Where(page => page.BlocksIn("csharp").Count > 0).Select(page => page.Name)];
 
+    [Slow]
     [Theory]
     [MemberData(nameof(Pages))]
     public void Every_block_compiles_as_a_whole_program_without_warnings(string name)

@@ -7,6 +7,7 @@ public sealed class DevicesPageSpec : ClusterTest
     [Fact]
     public async Task Devices_are_shown_as_text_and_one_is_forgotten_after_a_question()
     {
+        TakesLong();
         await using var page = await DashboardPage.StartAsync();
         var node = (await StartCompleteAsync(1, new ClusterPlan { IsPatient = true, Extra = ["--partitions", "4"] }))[0];
         await node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);

@@ -7,6 +7,7 @@ public sealed class DocumentPageSpec : ClusterTest
     [Fact]
     public async Task A_query_leads_to_a_document_that_is_shown_as_text_and_can_be_changed()
     {
+        TakesLong();
         await using var page = await DashboardPage.StartAsync();
         var node = (await StartCompleteAsync(1, new ClusterPlan { IsPatient = true, Extra = ["--partitions", "4"] }))[0];
         await PutAsync("shop", """{"props":{"datatype":"document","indexes":["/customer","/<img>"]}}""");

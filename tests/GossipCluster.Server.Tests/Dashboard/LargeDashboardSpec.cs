@@ -1,3 +1,4 @@
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Overview;
 using GossipCluster.Node.Tests.Http;
@@ -15,6 +16,7 @@ public sealed class LargeDashboardSpec
     [InlineData(2, @"rack-2\s+No answer: 1\s+25\s+24,000\s+rack-3\s+No answer: 1", @"gossip-98[^g]+gossip-99[^g]+$")]
     public async Task It_sums_up_the_zones_and_lists_only_nodes_with_problems(int down, string zones, string listed)
     {
+        LongTests.Require();
         await using var page = await DashboardPage.StartAsync();
         await using var node = new MemoryNode { Cluster = new MemoryCluster(1024, Names[1..]) };
         await node.InitializeAsync();

@@ -7,6 +7,7 @@ public sealed class TopPageSpec : ClusterTest
     [Fact]
     public async Task The_page_shows_the_four_lists_as_text_and_leads_to_the_keys()
     {
+        TakesLong();
         await using var page = await DashboardPage.StartAsync();
         var node = (await StartCompleteAsync(1, new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "4"] }))[0];
         await page.OpenAsync(node.Url, "/dashboard");

@@ -10,6 +10,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Purging;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Admin;
 using GossipCluster.Node.Http.Data;
@@ -75,6 +76,8 @@ public sealed class MemoryNode : IHttpNode, IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
+        // Each server compiles all its routes, so quick tests share one as a fixture.
+        LongTests.RequireUnlessQuick();
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { EnvironmentName = "Production" });
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls($"{(Certificate is null ? "http" : "https")}://127.0.0.1:0");

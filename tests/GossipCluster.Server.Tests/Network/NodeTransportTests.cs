@@ -27,6 +27,7 @@ public sealed class NodeTransportTests : IAsyncDisposable
         foreach (var system in _systems) await system.Terminate();
     }
 
+    [Slow]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

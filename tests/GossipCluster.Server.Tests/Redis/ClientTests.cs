@@ -7,6 +7,7 @@ namespace GossipCluster.Node.Tests.Redis;
 [Collection(RedisNodeTests.Name)]
 public sealed class ClientTests(RedisNode node)
 {
+    [Quick]
     [Theory]
     [InlineData("resp2")]
     [InlineData("resp3")]

@@ -3,6 +3,7 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.Node.Tests.Redis;
 
 /// <summary>One node process that serves Redis clients. The tests that share it run one after another.</summary>
+[Slow]
 public sealed class RedisNode : IAsyncLifetime
 {
     private ProcessCluster? _cluster;

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using CsCheck;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Redis;
 
 namespace GossipCluster.Node.Tests.Redis;
@@ -12,7 +13,8 @@ public sealed class RespReaderTests
 
     [Fact(DisplayName = "Any bytes give the same commands or the same error, however they are cut into packets")]
     public void Packets_do_not_matter() => Gen.Select(Pieces.Array[0, 8], Gen.Int[1, 9]).Sample(
-        (pieces, size) => Assert.Equal(Read(string.Concat(pieces), int.MaxValue), Read(string.Concat(pieces), size)), iter: 5000);
+        (pieces, size) => Assert.Equal(Read(string.Concat(pieces), int.MaxValue), Read(string.Concat(pieces), size)),
+        iter: LongTests.Cases(5000));
 
     [Theory]
     [InlineData(1)]

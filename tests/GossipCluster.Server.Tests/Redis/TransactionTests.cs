@@ -42,6 +42,7 @@ public sealed class TransactionTests(RedisNode node)
         Assert.Equal("+OK; +QUEUED; *-1", await client.RunAsync("MULTI; SET k 2; EXEC"));
     }
 
+    [Quick]
     [Fact]
     public async Task A_client_can_watch_again_after_a_refusal()
     {

@@ -12,6 +12,7 @@ using Microsoft.AspNetCore.Routing;
 namespace GossipCluster.Node.Tests.Released;
 
 /// <summary>The routes of the HTTP API, with their parameters, headers and JSON members, and the titles of problems.</summary>
+[Slow]
 public sealed partial class ReleasedHttpTests(WatchedServer server) : IClassFixture<WatchedServer>
 {
     private const string Watch = "/types/{type}/buckets/{bucket}/watch GET answers 200";

@@ -17,7 +17,7 @@ internal sealed class ReleasedList(string path)
         var differences = list.Compare([.. product], records: Environment.GetEnvironmentVariable(Variable) == "1");
         Assert.True(differences.Count == 0, $"""
             The product differs from {name}. Bring back what is gone, because users rely on it.
-            To record what is new, run this test with {Variable}=1.
+            To record what is new, run this test with GOSSIPCLUSTER_LONG=1 {Variable}=1.
             {string.Join('\n', differences)}
             """);
     }

@@ -206,6 +206,7 @@ public sealed class WrittenSettingsTests : IDisposable
         Assert.DoesNotContain("hunter2", error, StringComparison.Ordinal);
     }
 
+    [Slow]
     [Fact]
     public void No_generated_input_ends_in_an_exception()
     {

@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace GossipCluster.Node.Tests.Telemetry;
 
 /// <summary>Three whole nodes in this process, built as the program builds them, so that one listener receives the telemetry of all.</summary>
+[Slow]
 public sealed class LocalCluster : IHttpNode, IAsyncLifetime
 {
     public const int PartitionCount = 8;

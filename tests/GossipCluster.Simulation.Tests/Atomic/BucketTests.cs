@@ -21,7 +21,7 @@ public sealed class BucketTests
 
     [Fact]
     public void Transactions_are_whole_and_linearizable_through_all_faults() => Seeds.Run(
-        Seeds.Slow(150),
+        countDefault: 150,
         [Workload.Kept, BucketClients.AreWhole, BucketClients.ExportsAreWhole, Workers.TakeEachJobOnce, Promise.Converges],
         (seed, trace) => new DecidingRun(seed, BucketClients.Of, trace: trace));
 

@@ -1,6 +1,7 @@
 namespace GossipCluster.Simulation.Tests.Decisions;
 
 /// <summary>One node falls silent at each step of a reconfiguration (docs/deciding.md).</summary>
+[Slow]
 public sealed class SilentNodeTests
 {
     public static TheoryData<RingChange> Changes => [.. Enum.GetValues<RingChange>()];

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Cluster.Dissemination;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Simulation.Tests.Dissemination;
 
@@ -8,8 +9,8 @@ public sealed class DisseminationSeedTests
     [Fact]
     public void Each_message_reaches_all_live_nodes_and_the_overlay_stays_connected()
     {
-        var first = int.Parse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_FIRST_SEED") ?? "0", System.Globalization.CultureInfo.InvariantCulture);
-        var count = int.Parse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_SPREAD_SEEDS") ?? "30", System.Globalization.CultureInfo.InvariantCulture);
+        var first = Seeds.Setting("GOSSIPCLUSTER_FIRST_SEED") ?? 0;
+        var count = Seeds.Setting("GOSSIPCLUSTER_SPREAD_SEEDS") ?? LongTests.Cases(30);
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
 
         Parallel.For(first, first + count, LowPriority.OneThreadPerCore, seed =>

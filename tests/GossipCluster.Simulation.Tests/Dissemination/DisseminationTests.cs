@@ -2,6 +2,7 @@ using GossipCluster.Core.Cluster.Dissemination;
 
 namespace GossipCluster.Simulation.Tests.Dissemination;
 
+[Slow]
 public sealed class DisseminationTests(ITestOutputHelper output)
 {
     [Theory]

@@ -5,6 +5,7 @@ using GossipCluster.Core.Shards.Requests;
 namespace GossipCluster.Simulation.Tests.Scale;
 
 /// <summary>Failure detection by gossip (docs/design.md#0060). Each rule has a case without it, which must miss the bound.</summary>
+[Slow]
 public sealed class DetectionTests
 {
     // Above 50 members, rumours follow the tree.

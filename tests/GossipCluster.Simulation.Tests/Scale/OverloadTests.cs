@@ -41,6 +41,7 @@ public sealed class OverloadTests
         Assert.All(replies, reply => Assert.IsType<WriteReply.Written>(reply));
     }
 
+    [Slow]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -5,6 +5,7 @@ using GossipCluster.Core.Shards.Requests;
 namespace GossipCluster.Simulation.Tests.Scale;
 
 /// <summary>A node pays for its own partitions only (docs/design.md#0059).</summary>
+[Slow]
 public sealed class ScaleTests
 {
     private const int Nodes = 20;

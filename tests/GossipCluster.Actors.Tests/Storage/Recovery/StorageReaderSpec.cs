@@ -10,6 +10,7 @@ using GossipCluster.Core.Shards.Hosting;
 namespace GossipCluster.Actors.Tests.Storage.Recovery;
 
 /// <summary>A start needs no more memory than the node had. Here the heap consists only of what the replicas count.</summary>
+[Slow]
 public sealed class StorageReaderSpec
 {
     private const int ValueBytes = 50_000;

@@ -123,6 +123,7 @@ public sealed class CsvKeyReaderTests : IDisposable
         Assert.Equal(["Line 1 is above the header, and is ignored.", Form, "The column 'ttl' is ignored."], notes);
     }
 
+    [Slow]
     [Theory]
     [InlineData("\"", 'x', 70, "closing quote")]
     [InlineData("", ',', 1, "more than 16384 cells")]

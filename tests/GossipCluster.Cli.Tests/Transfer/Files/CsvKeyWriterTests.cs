@@ -23,6 +23,7 @@ public sealed class CsvKeyWriterTests : IDisposable
     public void Only_text_that_a_spreadsheet_would_run_or_change_gets_an_apostrophe(string text, string cell) =>
         Assert.Equal((cell, text), (CsvText.Protect(text), CsvText.Restore(cell, "value")));
 
+    [Slow]
     [Theory]
     [InlineData("keys.csv")]
     [InlineData("keys.jsonl")]

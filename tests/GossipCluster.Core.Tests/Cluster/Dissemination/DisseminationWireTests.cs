@@ -3,6 +3,7 @@ using CsCheck;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Dissemination;
 using GossipCluster.Core.Wire;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Core.Tests.Cluster.Dissemination;
 
@@ -87,11 +88,12 @@ public sealed class DisseminationWireTests
         });
 
     [Fact]
-    public void Hostile_bytes_are_refused_without_an_exception() => Gen.Byte.Array[0, 200].Sample(Survive, iter: 10_000);
+    public void Hostile_bytes_are_refused_without_an_exception() => Gen.Byte.Array[0, 200].Sample(Survive, iter: LongTests.Cases(10_000));
 
     [Fact]
     public void Hostile_bytes_after_a_valid_start_are_refused_without_an_exception() =>
-        Gen.Select(Gen.Byte[1, 13], Gen.Byte.Array[0, 200]).Sample((kind, bytes) => Survive([1, 1, 0x61, 1, 1, 0x62, 1, kind, .. bytes]), iter: 20_000);
+        Gen.Select(Gen.Byte[1, 13], Gen.Byte.Array[0, 200])
+            .Sample((kind, bytes) => Survive([1, 1, 0x61, 1, 1, 0x62, 1, kind, .. bytes]), iter: LongTests.Cases(20_000));
 
     [Fact]
     public void A_changed_message_is_refused_or_is_another_valid_message() =>
@@ -102,7 +104,7 @@ public sealed class DisseminationWireTests
                 bytes[position % bytes.Length] = value;
                 Survive(bytes);
             },
-            iter: 10_000);
+            iter: LongTests.Cases(10_000));
 
     [Theory]
     [InlineData("", "one more byte")]

@@ -6,6 +6,7 @@ using GossipCluster.Core.Cluster.Placement;
 namespace GossipCluster.Core.Tests.Cluster.Membership;
 
 /// <summary>Seeded runs of <see cref="DeadNodeRemoval"/> with kills, restarts, splits and one-way cuts.</summary>
+[Slow]
 public sealed class RemovalRunTests
 {
     private const int Seeds = 100;

@@ -12,6 +12,7 @@ public sealed class MemoryEstimatorTests
 
     private static readonly Ring Four = Ring.Of(Enumerable.Range(1, 4).Select(number => new RingMember(Node(number))), PartitionCount);
 
+    [Slow]
     [Fact]
     public void The_estimate_equals_what_the_nodes_report_after_the_change()
     {

@@ -20,6 +20,7 @@ public sealed class RangeComparisonTests
         Assert.Equal((0xa9f74d1ec36ebdebUL, 0xa06e20db040d7f7dUL), (_copy[0].Hash, _copy[0].Document.Tag));
     }
 
+    [Slow]
     [Theory]
     [InlineData(true, 1)]
     [InlineData(false, 3)]
@@ -64,6 +65,7 @@ public sealed class RangeComparisonTests
         Assert.Equal((1, 0), Repair());
     }
 
+    [Slow]
     [Fact]
     public void Large_buckets_and_documents_come_in_several_replies()
     {

@@ -151,6 +151,7 @@ public sealed class UploadTests
         Assert.Contains("1-1 operation-too-large", RefusalsOf(ofOneChange));
     }
 
+    [Slow]
     [Fact]
     public void A_device_cannot_grow_a_document_without_bound()
     {

@@ -4,6 +4,7 @@ namespace GossipCluster.Core.Tests.Data.Indexes;
 
 public sealed class SortedEntriesTests
 {
+    [Slow]
     [Theory]
     [InlineData(0, 12)]
     [InlineData(125, 8)]

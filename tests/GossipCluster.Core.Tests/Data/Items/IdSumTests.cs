@@ -15,6 +15,7 @@ public sealed class IdSumTests
     private readonly KeyEditor _editor = new KeyEditor().Start(ItemTree.Empty, Slicer.Unlimited);
     private long _lastCounter;
 
+    [Slow]
     [Theory]
     [InlineData(1, 3)]
     [InlineData(2, 300)]

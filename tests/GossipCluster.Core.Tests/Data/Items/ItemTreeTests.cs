@@ -15,6 +15,7 @@ public sealed class ItemTreeTests
     private static readonly Gen<(int Add, byte[] Path, int PayloadLength)[]> Rounds =
         Gen.Select(Gen.Frequency((3, Gen.Const(1)), (2, Gen.Const(0))), Paths, Gen.Frequency((8, Gen.Int[0, 20]), (1, Gen.Int[500, 1_000]))).Array[1, 80];
 
+    [Slow]
     [Fact(DisplayName = "After any edits, a tree has the same items as a list, in order, and finds every path and prefix")]
     public void Edits_agree_with_a_list() => Property.ForAll(
         Rounds.Array[1, 20],
@@ -59,6 +60,7 @@ public sealed class ItemTreeTests
         }
     }
 
+    [Slow]
     [Fact]
     public void One_edit_can_make_300000_leaves()
     {
@@ -74,6 +76,7 @@ public sealed class ItemTreeTests
         Assert.Equal(Count, new ItemTreeEditor().Apply(ItemTree.Empty, edits).Count());
     }
 
+    [Slow]
     [Theory(DisplayName = "A tree stays balanced while it grows to 20,000 items and shrinks to none")]
     [InlineData(1, 1)]
     [InlineData(700, 2)]

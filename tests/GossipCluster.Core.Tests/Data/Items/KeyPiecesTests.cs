@@ -42,6 +42,7 @@ public sealed class KeyPiecesTests
         AssertEqual(source, peer);
     }
 
+    [Slow]
     [Fact]
     public void Replaying_the_end_of_a_transfer_copies_a_key_in_slices()
     {

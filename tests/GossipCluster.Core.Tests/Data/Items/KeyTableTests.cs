@@ -102,6 +102,7 @@ public sealed class KeyTableTests
         Assert.InRange(table.Expiring.Count, 0, table.Count / 3);
     }
 
+    [Slow]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -79,6 +79,7 @@ public sealed class KeyCommandTests
         Assert.Equal(reply, replica.Run($"{command}; {command}"));
     }
 
+    [Slow]
     [Fact(DisplayName = "Any commands have the same effect and replies together as one by one, on every replica, and none throws")]
     public void A_pipeline_equals_its_commands() => Property.ForAll(
         AnyCommand.Array[1, 12].Array[1, 4],
@@ -102,6 +103,7 @@ public sealed class KeyCommandTests
         times: 3000,
         print: pipelines => string.Join('\n', pipelines.Select(commands => string.Join("; ", commands))));
 
+    [Slow]
     [Theory(DisplayName = "The index of a large collection follows own writes, those of peers, deletes and expiry")]
     [MemberData(nameof(Collections))]
     public void A_kept_index_equals_a_new_one(string add, string remove, string read)

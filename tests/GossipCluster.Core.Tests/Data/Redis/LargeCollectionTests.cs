@@ -8,6 +8,7 @@ using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Core.Tests.Data.Redis;
 
+[Slow]
 public sealed class LargeCollectionTests
 {
     [Theory]

@@ -158,6 +158,7 @@ public sealed class IdCompactionTests
         Assert.Equal("5", first.Value(Visits));
     }
 
+    [Slow]
     [Fact(DisplayName = "After a thousand incarnations the first names are still understood, with one renaming each")]
     public void Old_names_lead_to_current_names()
     {

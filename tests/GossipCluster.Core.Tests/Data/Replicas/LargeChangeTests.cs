@@ -10,6 +10,7 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Tests.Data.Replicas;
 
 /// <summary>Each test changes one replica in slices, and a second one in one step. Both must end with the same state.</summary>
+[Slow]
 public sealed class LargeChangeTests
 {
     private const int PausesMin = 5;

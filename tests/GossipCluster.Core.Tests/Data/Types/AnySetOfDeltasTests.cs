@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Core.Tests.Data.Types;
 
@@ -12,6 +13,7 @@ public sealed class AnySetOfDeltasTests
     public static TheoryData<DataType> TypesWithElements =>
         [.. Enum.GetValues<DataType>().Except([DataType.Counter, DataType.Limit, DataType.Document])];
 
+    [Slow]
     [Theory(DisplayName = "No increment counts twice in any set of deltas, and all deltas give exactly the increments that no reset saw")]
     [InlineData(NumberKind.Counter)]
     [InlineData(NumberKind.CounterInMap)]
@@ -30,7 +32,7 @@ public sealed class AnySetOfDeltasTests
     [MemberData(nameof(TypesWithElements))]
     public void Any_set_of_deltas_shows_each_of_its_elements_once_unless_it_has_a_remove_that_saw_it(DataType type)
     {
-        for (var seed = 0; seed < Seeds; seed++)
+        for (var seed = 0; seed < LongTests.Cases(Seeds); seed++)
         {
             var history = new ElementHistory(type, seed);
             var changes = history.Changes.ToArray();
@@ -47,7 +49,7 @@ public sealed class AnySetOfDeltasTests
     [Fact]
     public void No_amount_of_a_limit_counts_twice_in_any_set_of_deltas()
     {
-        for (var seed = 0; seed < Seeds; seed++)
+        for (var seed = 0; seed < LongTests.Cases(Seeds); seed++)
         {
             var history = new LimitHistory(seed);
             var changes = history.Changes.ToArray();

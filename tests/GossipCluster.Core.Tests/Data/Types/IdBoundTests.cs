@@ -10,6 +10,7 @@ public sealed class IdBoundTests
 {
     private static readonly Key Datum = Key.Of("t", "b", "k");
 
+    [Slow]
     [Fact]
     public void A_counter_recognises_the_retry_of_its_200_000th_unsettled_increment()
     {

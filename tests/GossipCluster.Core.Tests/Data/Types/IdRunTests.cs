@@ -7,6 +7,7 @@ using static GossipCluster.Core.Tests.TestReplicas;
 namespace GossipCluster.Core.Tests.Data.Types;
 
 /// <summary>A counter with many unsettled increments is read without visiting each of them.</summary>
+[Slow]
 public sealed class IdRunTests
 {
     private static readonly Key Datum = Key.Of("t", "b", "k");

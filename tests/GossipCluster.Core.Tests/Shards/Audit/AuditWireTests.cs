@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Wire;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Core.Tests.Shards.Audit;
 
@@ -58,7 +59,7 @@ public sealed class AuditWireTests
             {
                 AuditWire.TryRead([2, 0, 0, 0, 0, 0, 0, 0, 0, 0, kind, .. bytes], out _, out _);
             },
-            iter: 10_000);
+            iter: LongTests.Cases(10_000));
 
     [Fact]
     public void Messages_beyond_the_limits_are_refused()

@@ -23,6 +23,7 @@ public sealed class AuditorTests
         Assert.All(world.Nodes, node => Assert.NotNull(node.Replica.Views.Open()));
     }
 
+    [Slow]
     [Fact]
     public void Peers_keep_their_views_while_the_audit_reads_for_minutes()
     {
@@ -237,6 +238,7 @@ public sealed class AuditorTests
         world.AssertSame();
     }, times: 10);
 
+    [Slow]
     [Fact]
     public void A_view_that_falls_behind_is_dropped_and_needs_no_memory()
     {
@@ -269,6 +271,7 @@ public sealed class AuditorTests
         Assert.NotNull(replica.Views.Open());
     }
 
+    [Slow]
     [Fact]
     public void One_damaged_key_among_forty_thousand_needs_only_kilobytes_of_messages()
     {

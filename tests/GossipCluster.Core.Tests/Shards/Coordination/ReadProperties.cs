@@ -1,4 +1,5 @@
 using CsCheck;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Core.Tests.Shards.Coordination;
 
@@ -39,7 +40,7 @@ public sealed class ReadProperties
                 foreach (var step in steps) world.Step(step);
                 world.End();
             },
-            iter: 20_000);
+            iter: LongTests.Cases(20_000));
 
     [Fact]
     public void If_all_nodes_answer_in_time_every_read_is_correct_and_in_time() =>
@@ -51,5 +52,5 @@ public sealed class ReadProperties
                 world.AnswerAll(new Random(order));
                 world.CheckAnsweredTruly();
             },
-            iter: 10_000);
+            iter: LongTests.Cases(10_000));
 }

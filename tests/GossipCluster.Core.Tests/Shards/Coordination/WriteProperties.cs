@@ -1,4 +1,5 @@
 using CsCheck;
+using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Core.Tests.Shards.Coordination;
 
@@ -42,7 +43,7 @@ public sealed class WriteProperties
                 foreach (var step in steps) world.Step(step);
                 world.End();
             },
-            iter: 20_000);
+            iter: LongTests.Cases(20_000));
 
     [Fact]
     public void If_all_nodes_answer_in_time_every_possible_write_succeeds() =>
@@ -54,5 +55,5 @@ public sealed class WriteProperties
                 world.AnswerAll(new Random(order));
                 world.CheckWrittenWherePossible();
             },
-            iter: 5_000);
+            iter: LongTests.Cases(5_000));
 }

@@ -11,6 +11,7 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Core.Tests.Shards.Profiling;
 
+[Slow]
 public sealed class CapacityTests
 {
     private static readonly Key Order = Key.Of("shops", "north", "order").ToAtomic();

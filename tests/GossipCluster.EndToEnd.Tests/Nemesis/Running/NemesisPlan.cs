@@ -36,7 +36,9 @@ internal sealed record NemesisPlan(int Seed, TimeSpan Duration, int Nodes, IRead
     /// <inheritdoc/>
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"nemesis, seed {Seed}, {Duration.TotalSeconds} s, {Nodes} nodes; repeat with GOSSIPCLUSTER_NEMESIS_SEED={Seed} GOSSIPCLUSTER_NEMESIS_SECONDS={Duration.TotalSeconds:0}\n{string.Join('\n', Faults)}");
+        $"nemesis, seed {Seed}, {Duration.TotalSeconds} s, {Nodes} nodes; "
+        + $"repeat with GOSSIPCLUSTER_LONG=1 GOSSIPCLUSTER_NEMESIS_SEED={Seed} GOSSIPCLUSTER_NEMESIS_SECONDS={Duration.TotalSeconds:0}\n"
+        + $"{string.Join('\n', Faults)}");
 
     private sealed class Maker(Random random, TimeSpan duration, int nodes)
     {

@@ -96,6 +96,7 @@ public sealed class CommandTextTests(MemoryNode node) : IClassFixture<MemoryNode
         Assert.All(_output.Lines, line => Assert.DoesNotMatch("inner exception|may have been applied", line));
     }
 
+    [Slow]
     [Fact]
     public async Task No_generated_argument_ends_in_an_exception_or_in_a_control_character()
     {

@@ -7,6 +7,7 @@ using GossipCluster.Node.Tests.Http.Schema;
 namespace GossipCluster.Node.Tests.Http.Cluster;
 
 /// <summary>Three real processes with disks and links. The tests send their requests to the second one.</summary>
+[Slow]
 public sealed class RealCluster : IHttpNode, IAsyncLifetime
 {
     private readonly SharedCluster _shared = new();

@@ -31,6 +31,7 @@ public sealed class AtomicBatchTests(RedisNode node) : IHttpNode, IAsyncLifetime
         Assert.Equal(["a", "b"], await KeysAsync());
     }
 
+    [Quick]
     [Theory]
     [InlineData("""{"key":"a","op":1,"if_none_match":"*"}""", 412, "Operation 2, on \\\"a\\\"")]
     [InlineData("""{"key":"none","op":1,"if_match":"*"}""", 412, "Nothing was changed")]

@@ -30,6 +30,7 @@ public sealed class DocumentTests(RedisNode node)
         Assert.Equal(404, (await _document.ReadAsync()).Status);
     }
 
+    [Quick]
     [Fact]
     public async Task One_edit_sets_removes_increments_and_appends()
     {
@@ -121,6 +122,7 @@ public sealed class DocumentTests(RedisNode node)
         Assert.Equal("""{"b":{}}""", await _document.TextAsync());
     }
 
+    [Quick]
     [Fact]
     public async Task The_feed_has_whole_documents()
     {
@@ -151,6 +153,7 @@ public sealed class DocumentTests(RedisNode node)
         Assert.Equal(404, (await _document.ReadAsync()).Status);
     }
 
+    [Quick]
     [Fact]
     public async Task Concurrent_checkouts_take_stock_and_record_the_order_or_do_neither()
     {

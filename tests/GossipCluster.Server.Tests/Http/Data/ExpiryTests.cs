@@ -9,6 +9,7 @@ public abstract class ExpiryContract(IHttpNode node)
 {
     private const string Header = "GossipCluster-TTL";
 
+    [Slow]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -21,6 +21,7 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+    [Quick]
     [Fact]
     public async Task A_page_has_keys_and_documents()
     {

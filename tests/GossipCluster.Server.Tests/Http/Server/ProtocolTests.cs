@@ -62,6 +62,7 @@ public sealed class ProtocolTests(MemoryNode node) : IClassFixture<MemoryNode>
         else Assert.Contains("gzip, deflate or br", reply.Body, StringComparison.Ordinal);
     }
 
+    [Slow]
     [Theory]
     [InlineData("gzip")]
     [InlineData("br")]

@@ -5,6 +5,7 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Simulation.Tests.Shards.AntiEntropy;
 
 /// <summary>The handoff of a node whose disk takes no writes.</summary>
+[Slow]
 public sealed class FullDiskHandoffTests
 {
     private const int KeyCount = 200;

@@ -6,6 +6,7 @@ using GossipCluster.Core.Shards.Requests;
 namespace GossipCluster.Simulation.Tests.Shards.AntiEntropy;
 
 /// <summary>How fast data moves after a change of the ring. Random runs check that none is lost.</summary>
+[Slow]
 public sealed class HandoffTests
 {
     private const int KeyCount = 200;

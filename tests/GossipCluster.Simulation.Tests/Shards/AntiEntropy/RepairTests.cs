@@ -16,6 +16,7 @@ public sealed class RepairTests
     // A few hundred take seconds at 100,000 bytes per second.
     private static readonly string Element = new('x', 1000);
 
+    [Slow]
     [Fact]
     public void A_node_that_returns_receives_everything_at_once_although_few_syncs_run_in_parallel()
     {
@@ -80,6 +81,7 @@ public sealed class RepairTests
         Assert.Equal(600, empty.ReplicaOf(0).KeyCount);
     }
 
+    [Slow]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

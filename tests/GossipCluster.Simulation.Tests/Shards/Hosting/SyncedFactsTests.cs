@@ -3,6 +3,7 @@ namespace GossipCluster.Simulation.Tests.Shards.Hosting;
 /// <summary>What a restarted node remembers about its syncs.</summary>
 public sealed class SyncedFactsTests
 {
+    [Slow]
     [Fact]
     public void An_empty_replica_stays_synced_if_its_shard_starts_before_the_ring_is_known()
     {

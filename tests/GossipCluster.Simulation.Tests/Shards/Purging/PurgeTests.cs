@@ -10,6 +10,7 @@ using GossipCluster.Core.Shards.Requests;
 namespace GossipCluster.Simulation.Tests.Shards.Purging;
 
 /// <summary>When the steps of a purge are done, no snapshot would contain deleted data. A client keeps writing meanwhile.</summary>
+[Slow]
 public sealed class PurgeTests
 {
     private static readonly Key Secret = Key.Of("things", "b", "secret");

@@ -111,6 +111,7 @@ public sealed class RequestTests
         Assert.Equal(world[0].ClockOf(0), world[2].ClockOf(0));
     }
 
+    [Slow]
     [Fact]
     public void Listings_that_take_longer_together_than_their_timeout_are_all_complete()
     {

@@ -11,6 +11,7 @@ public sealed class ReclaimingTests
 
     private static readonly Operation Value = new Operation.Assign(new byte[ValueBytes]);
 
+    [Slow]
     [Theory]
     [InlineData(1200, 1, 1)]
     [InlineData(60, 1, 200_000)]

@@ -3,6 +3,7 @@ using System.Text.Json;
 using CsCheck;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 
@@ -54,7 +55,7 @@ public sealed class FuzzTests(MemoryNode node) : IClassFixture<MemoryNode>
             };
             var reply = node.SendAsync(method, path, Encoding.UTF8.GetBytes(json), "application/json").GetAwaiter().GetResult();
             Assert.True(reply.Status < 500, reply.ToString());
-        }, iter: 1500, threads: 2);
+        }, iter: LongTests.Cases(1500), threads: 2);
 
     [Fact]
     public void Any_bytes_get_a_status_below_500() => Gen.Select(Gen.Byte.Array[0, 40], OneOf(Types)).Sample(
@@ -62,7 +63,7 @@ public sealed class FuzzTests(MemoryNode node) : IClassFixture<MemoryNode>
         {
             var reply = node.SendAsync("POST", $"/types/{type}/buckets/fuzz/datatypes/k", bytes, "application/json").GetAwaiter().GetResult();
             Assert.True(reply.Status < 500, reply.ToString());
-        }, iter: 300, threads: 2);
+        }, iter: LongTests.Cases(300), threads: 2);
 
     [Fact]
     public void Damaged_JSON_never_makes_the_parser_throw() => Gen.Select(Json, Gen.Int[0, 1000], Gen.Byte, Gen.Enum<DataType>()).Sample(
@@ -71,7 +72,7 @@ public sealed class FuzzTests(MemoryNode node) : IClassFixture<MemoryNode>
             var bytes = Encoding.UTF8.GetBytes(json);
             if (bytes.Length > 0) bytes[position % bytes.Length] = value;
             OperationParser.Parse(type, bytes, OperationLimits.Default, out _, out _);
-        }, iter: 20_000, threads: 2);
+        }, iter: LongTests.Cases(20_000), threads: 2);
 
     [Fact]
     public void The_elements_of_a_set_come_back_as_they_were_sent() => Text.Array[0, 6].Sample(elements =>
@@ -99,7 +100,7 @@ public sealed class FuzzTests(MemoryNode node) : IClassFixture<MemoryNode>
 
     [Fact]
     public void Any_target_is_split_or_refused() => Gen.OneOf(Gen.String, Gen.Char["/%+.?#2Fftypesa:"].Array[0, 30].Select(chars => "/types/" + new string(chars))).Sample(
-        target => RequestPath.Split(target, out _, out _), iter: 20_000);
+        target => RequestPath.Split(target, out _, out _), iter: LongTests.Cases(20_000));
 
     private static string EncodeAll(string text) => string.Concat(Encoding.UTF8.GetBytes(text).Select(b => $"%{b:x2}"));
 }

@@ -1,3 +1,0 @@
-using GossipCluster.MultiNode.TestKit;
-
-[assembly: AssemblyFixture(typeof(MachineTurn))]
