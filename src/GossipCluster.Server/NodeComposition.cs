@@ -44,7 +44,7 @@ internal static class NodeComposition
             Frames = system.Settings.Setup.Get<Network.TransportSetup>().Value.Frames,
             Shards = HoconOptions.Read<ShardOptions>(settings.Config, []) with
             {
-                Replica = new() { Scripts = Actors.Scripts.LuaEngine.Shared },
+                Replica = new() { Features = new(Actors.Scripts.LuaEngine.Shared) },
                 Repair = settings.Repair,
                 Audit = HoconOptions.Read<AuditOptions>(settings.Config, []),
                 Feeds = services.GetRequiredService<Actors.Feeds.WatchOptions>().Limits,

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -100,7 +101,7 @@ internal sealed class DocumentCost(TextWriter output, bool hasIds, bool canExpir
         var replica = _replica.Replica;
         replica.Trim(replica.Clock);
         var heap = (GC.GetTotalMemory(forceFullCollection: true) - before) / OrderCount;
-        var json = Enumerable.Range(0, OrderCount).Average(i => ((DataValue.Document)replica.Read(KeyOf(i))!).Json.Length);
+        var json = Enumerable.Range(0, OrderCount).Average(i => ((DocumentValue)replica.Read(KeyOf(i))!).Json.Length);
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"  {when}: {heap} bytes for {json:F0} of JSON ({heap / json:F2})"));
     }
 

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -36,7 +37,7 @@ internal static class IndexCost
             var before = GC.GetTotalMemory(forceFullCollection: true);
             foreach (var replica in replicas) Build(replica, index);
             var bytes = (double)(GC.GetTotalMemory(forceFullCollection: true) - before) / OrderCount;
-            var counted = (double)replicas.Sum(replica => replica.Replica.Durable.Indexes[^1].Entries.Bytes) / OrderCount;
+            var counted = (double)replicas.Sum(replica => ReplicaIndexes.Of(replica.Replica.Durable)[^1].Entries.Bytes) / OrderCount;
             output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{index}, {keys}: {bytes:F1} bytes, counted as {counted:F1}"));
         }
     }
@@ -69,12 +70,12 @@ internal static class IndexCost
     {
         var durable = replica.Replica.Durable;
         var index = new ReplicaIndex(new IndexDefinition("documents", 3, name), durable.Table, IndexRules.Default);
-        durable.Indexes = [.. durable.Indexes, index];
+        ReplicaIndexes.Declare(durable, [.. ReplicaIndexes.Of(durable), index]);
         while (!index.IsBuilt) index.BuildStep(durable.Keys);
     }
 
     private static void Write(BusyReplica replica, string name, DocumentStep step) =>
-        replica.Write(DataType.Document, Key.Of("documents", "orders", name), new Operation.EditDocument(step));
+        replica.Write(DataType.Document, Key.Of("documents", "orders", name), new EditDocument(step));
 
     private static DocumentStep NewOrder(int otherMembers) => new DocumentStep.SetObject(
     [

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -80,10 +81,11 @@ internal static class Pauses
     // Not in order, like most real names.
     private static IEnumerable<string> Names(int count) => Enumerable.Range(0, count).Select(i => Invariant($"element-{i * 7_919L % 10_000_019:D7}"));
 
-    private static Operation.RunCommands Command(string[] words) => new([Array.ConvertAll(words, word => (ReadOnlyMemory<byte>)Encoding.UTF8.GetBytes(word))], false, 1, 0);
+    private static RunCommands Command(string[] words) =>
+        new([Array.ConvertAll(words, word => (ReadOnlyMemory<byte>)Encoding.UTF8.GetBytes(word))], false, 1, 0);
 
     private static async Sliced Write(Replica replica, DataType type, Key key, Operation operation, Slicer slicer) =>
-        Commit(replica, (await replica.Stage(type, key, operation, Now, slicer)) is { Error: null, Replies: not [Core.Data.Redis.RedisReply.Failure] });
+        Commit(replica, await replica.Stage(type, key, operation, Now, slicer) is { Error: null, Replies: not [RedisReply.Failure] });
 
     private static async Sliced Apply(Replica replica, Record record, Slicer slicer) => Commit(replica, await replica.Stage(record, slicer) is null);
 

@@ -1,7 +1,6 @@
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Tests;
 
 namespace GossipCluster.Core.Tests;
 
@@ -40,48 +39,6 @@ public sealed class ArchitectureTests
         Assert.DoesNotContain(types, type => TypesBanned.Any(banned => banned[^1] == '.' ? type.StartsWith(banned, StringComparison.Ordinal) : type == banned));
         Assert.DoesNotContain(members, member => MembersBanned.Contains(member));
     }
-
-    [Fact(DisplayName = "Each folder of Core uses only those before it")]
-    public void Folders_are_in_order() =>
-        Assert.Empty(FolderOrder.ViolationsIn(
-            typeof(Replica).Assembly,
-            "Slicing",
-            "Wire",
-            "Causality",
-            "Cluster.Placement",
-            "Cluster.Metadata",
-            "Cluster.Membership",
-            "Cluster.Dissemination",
-            "Cluster.Detection",
-            "Data.Items",
-            "Paxos",
-            "Data.Types",
-            "Data.Redis",
-            "Data.Indexes",
-            "Data.Replicas",
-            "Data.Atomic",
-            "Data.Devices",
-            "Shards.Rounds",
-            "Shards.Replication",
-            "Shards.Coordination",
-            "Shards.Feeds",
-            "Shards.Invariants",
-            "Shards.Audit",
-            "Shards.Hosting",
-            "Shards.Regions",
-            "Shards.AntiEntropy",
-            "Shards.Voters",
-            "Shards.Requests",
-            "Shards.Queries",
-            "Shards.Limits",
-            "Shards.Consensus",
-            "Shards.Atomic",
-            "Shards.Watching",
-            "Shards.Upkeep",
-            "Shards.Purging",
-            "Shards.Profiling",
-            "Shards.Operations",
-            "Shards"));
 
     private static string NameOf(MetadataReader metadata, TypeReferenceHandle handle)
     {

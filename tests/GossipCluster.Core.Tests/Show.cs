@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Tests;
@@ -13,7 +14,7 @@ internal static class Show
         DataValue.Elements elements => "[" + string.Join(',', elements.Items.Select(item => Hex(item))) + "]",
         DataValue.Register register => string.Join('|', register.Versions.Select(version => Version(version.Timestamp, version.Value))),
         DataValue.Scores scores => Scores(scores.Members),
-        DataValue.Document document => Encoding.UTF8.GetString(document.Json.Span),
+        DocumentValue document => Encoding.UTF8.GetString(document.Json.Span),
         DataValue.Flag flag => flag.Enabled ? "true" : "false",
         DataValue.Hll hll => $"~{hll.Estimate}",
         DataValue.Map map => "{" + string.Join(' ', map.Fields.Select(field => $"{field.Key}={Of(field.Value)}")) + "}",
@@ -32,7 +33,7 @@ internal static class Show
             + "} remove {" + string.Join(' ', map.Remove) + "}",
         Operation.UpdateList list => $"prepend {List(list.Prepend)} append {List(list.Append)} remove {List(list.Remove)}",
         Operation.UpdateSortedSet sorted => $"{(sorted.IsIncrement ? "increment" : "add")} {Scores(sorted.Add)} remove {List(sorted.Remove)}",
-        Operation.EditDocument edit => Of(edit.Root),
+        EditDocument edit => Of(edit.Root),
         Operation.Delete => "delete",
         _ => throw new System.Diagnostics.UnreachableException(operation.GetType().Name),
     };

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.MultiNode.TestKit;
@@ -47,7 +48,7 @@ public sealed class RegionBytesFigures : DistantRegions
     /// <summary>The size of the record that a node logs for one of the writes.</summary>
     private static int SizeOfChange()
     {
-        var set = new Operation.RunCommands([Operation.Utf8("SET", new string('v', ValueBytes))], OnlyReads: false, R: 1, Seed: 1);
+        var set = new RunCommands([Operation.Utf8("SET", new string('v', ValueBytes))], OnlyReads: false, R: 1, Seed: 1);
         var context = new WriteContext(DateTimeOffset.UtcNow, TimeToLive: new TimeToLive(TimeToLive.Never));
         var replica = new Replica(new ReplicaId(NodeName.Of("n1"), ulong.MaxValue));
         return replica.Stage(DataType.Map, Key.Of("redis", "0", "key:00000001"), set, context).Delta!.Bytes.Length;

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
@@ -68,7 +69,7 @@ internal sealed class ClientOp(ulong number, int partition, DataType type, Key k
     }
 
     /// <summary>True for Redis commands that take the path of a write, but change nothing.</summary>
-    public bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true };
+    public bool OnlyReads => Operation is RunCommands { OnlyReads: true };
 
     public bool IsAcknowledged => Attempts.Exists(attempt => attempt.IsAcknowledged);
 

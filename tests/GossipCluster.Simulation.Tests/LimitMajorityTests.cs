@@ -1,6 +1,7 @@
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Limits;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Simulation.Tests.Decisions;
 

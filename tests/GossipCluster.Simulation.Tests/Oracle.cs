@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;

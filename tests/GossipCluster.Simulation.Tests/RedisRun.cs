@@ -124,7 +124,9 @@ internal sealed class RedisRun : ISeededRun
         Pick(_world.Nodes),
         Key.Of("redis", "0", Kinds[kind].Name),
         DataType.Map,
-        new Operation.RunCommands([.. commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')))], onlyReads, _world.Plan.N - _world.Plan.W + 1, Seed: 1, IsAtomic: commands.Contains(';', StringComparison.Ordinal)),
+        new RunCommands(
+            [.. commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')))], onlyReads, _world.Plan.N - _world.Plan.W + 1,
+            Seed: 1, IsAtomic: commands.Contains(';', StringComparison.Ordinal)),
         timeout: TimeSpan.FromSeconds(2),
         timeToLive: new TimeToLive(TimeToLive.Never));
 

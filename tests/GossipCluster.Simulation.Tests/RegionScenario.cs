@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -77,7 +78,7 @@ internal sealed class RegionScenario
 
     public WriteReply Command(SimNode at, string command, bool onlyReads = false) => ReplyTo(World.Write(
         at, Key.Of("redis", "0", "k"), DataType.Map,
-            new Operation.RunCommands([Operation.Utf8(command.Split(' '))], onlyReads, R: 2, Seed: 1),
+            new RunCommands([Operation.Utf8(command.Split(' '))], onlyReads, R: 2, Seed: 1),
         timeout: Timeout, timeToLive: new TimeToLive(TimeToLive.Never)));
 
     /// <summary>Reads the set with a quorum, and returns its value or the error.</summary>

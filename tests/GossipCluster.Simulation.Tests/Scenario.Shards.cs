@@ -82,7 +82,7 @@ internal sealed partial class Scenario
     public ClientOp Command(SimNode client, Key key, string command, int r = 2)
     {
         var words = command.Split(' ');
-        var run = new Operation.RunCommands([Operation.Utf8(words)], KeyCommand.All[words[0]].Use == KeyUse.Read, r, Seed: 1);
+        var run = new RunCommands([Operation.Utf8(words)], KeyCommand.All[words[0]].Use == KeyUse.Read, r, Seed: 1);
         return _world.Write(client, key, DataType.Map, run, timeout: Timeout, timeToLive: new TimeToLive(TimeToLive.Never));
     }
 

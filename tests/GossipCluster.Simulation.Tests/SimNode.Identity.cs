@@ -18,16 +18,20 @@ internal sealed partial class SimNode
         if (IsAlive) return;
         Incarnation++;
         Forget();
-        _context = new ShardContext(Name, 0, 1, world.Plan.Shard, this, () =>
-            world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world, this) };
         var deciding = world.Plan.Deciding.GetValueOrDefault();
+        var decidingRules = new Decisions.SimDecidingRules(deciding);
+        var features = world.Plan.Replica.Features.With(world.Plan.Buckets ?? decidingRules.Buckets).With(world.Plan.Devices);
+        var ofReplicas = world.Plan.Replica with { Features = features };
+        var options = world.Plan.Shard with { Replica = world.Plan.Shard.Replica with { Features = features } };
+        _context = new ShardContext(Name, 0, 1, options, this, () =>
+            world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world, this) };
         Journal.MayStopVoting |= deciding != Decisions.DecidingMutant.None;
-        var decidingRules = new Decisions.SimDecidingRules(deciding, world.Plan.Buckets);
         Shard = new Shard(_context, Journal, decidingRules, new Decisions.SimVoterRules(deciding, Name, Disk));
         RestartAntiEntropy();
         IsAlive = true;
         world.Trace($"{Name} starts, was {Disk.Id}");
-        var replicas = Enumerable.Range(0, world.Plan.Partitions).Select(partition => KeyValuePair.Create(AddressOf(partition), Disk.Recover(partition, world.Plan.Replica)));
+        var replicas = Enumerable.Range(0, world.Plan.Partitions)
+            .Select(partition => KeyValuePair.Create(AddressOf(partition), Disk.Recover(partition, ofReplicas)));
         var hasReplicas = KnowsTypes || Disk.Log[0].Count > 0;
         Shard.Adopt(RecoverFounders().Concat(hasReplicas ? replicas : []), 0, Disk.Facts);
         if (!world.IsScheduled) Do(shard => shard.PauseHandoff(true));

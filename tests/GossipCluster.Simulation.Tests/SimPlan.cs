@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards;
@@ -145,6 +146,8 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
 
     /// <summary>The rules of atomic buckets; null for those that <see cref="Deciding"/> selects.</summary>
     public BucketRules? Buckets { get; init; }
+
+    public DeviceSyncRules Devices { get; init; } = DeviceSyncRules.Standard;
 
     /// <summary>True if a bucket type holds limits.</summary>
     public bool HasLimits { get; init; }

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -357,7 +358,7 @@ internal sealed partial class Simulation
         DataValue.Elements set => "{" + string.Join(' ', set.Texts) + "}",
         DataValue.Register register => string.Join('|', register.Versions.Select(v => System.Text.Encoding.UTF8.GetString(v.Value.Span))),
         DataValue.Scores scores => "{" + string.Join(' ', scores.Members.Select(member => $"{System.Text.Encoding.UTF8.GetString(member.Name.Span)}={member.Score}")) + "}",
-        DataValue.Document document => System.Text.Encoding.UTF8.GetString(document.Json.Span),
+        DocumentValue document => System.Text.Encoding.UTF8.GetString(document.Json.Span),
         DataValue.Flag flag => flag.Enabled.ToString(),
         DataValue.Limit limit => $"{limit.Remaining}",
         DataValue.Hll hll => $"~{hll.Estimate}",

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -207,7 +208,7 @@ internal sealed class WriteAttempt : IWriteTrace
         _world.Count($"write ends: {EndingOf(outcome)}");
         if (outcome is WriteOutcome.Written written && !Op.OnlyReads && !ReferenceEquals(written, _relayed)) _world.CheckWritten(this, written);
         if (outcome is WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } && Origin is not null
-            && Op is { Observed: null, Type: not (DataType.Limit or DataType.Document), Operation: not Operation.RunCommands })
+            && Op is { Observed: null, Type: not (DataType.Limit or DataType.Document), Operation: not RunCommands })
         {
             Check.That(At.Protocols[Op.Partition].Role is not { IsPrimary: true, HasSynced: true }, $"{At.Name} has synced, but refuses op {Op.Number} as if it had not");
         }

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 
@@ -36,7 +37,7 @@ internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
         return winner is { IsObject: true };
     }
 
-    public override Sliced<OperationError?> Stage(Operation.EditDocument edit, OperationStager stager)
+    public override Sliced<OperationError?> Stage(EditDocument edit, OperationStager stager)
     {
         var cursor = stager.Cursor;
         switch (mutant, edit.Root)

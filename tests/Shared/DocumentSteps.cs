@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Core.Data.Documents;
 
 namespace GossipCluster.Core.Data.Types;
 
@@ -9,11 +10,11 @@ internal static class DocumentSteps
 {
     public static DocumentStep Remove { get; } = new DocumentStep.Remove();
 
-    public static Operation.EditDocument Put(string json) => new(Set(json));
+    public static EditDocument Put(string json) => new(Set(json));
 
-    public static Operation.EditDocument Patch(string json) => new(StepOf(JsonElement.Parse(Bytes(json)), isPatch: true));
+    public static EditDocument Patch(string json) => new(StepOf(JsonElement.Parse(Bytes(json)), isPatch: true));
 
-    public static Operation.EditDocument Edit(string pointer, DocumentStep step) =>
+    public static EditDocument Edit(string pointer, DocumentStep step) =>
         new(Enumerable.Reverse(NamesOf(pointer)).Aggregate(step, (inner, name) => Enter((name, inner))));
 
     public static DocumentStep Enter(params (string Name, DocumentStep Step)[] members) =>
@@ -32,7 +33,7 @@ internal static class DocumentSteps
 
     public static string[] NamesOf(string pointer) => pointer.Split('/')[1..];
 
-    public static JsonNode? NodeOf(DataValue? value) => value is DataValue.Document document ? JsonNode.Parse(document.Json.Span) : null;
+    public static JsonNode? NodeOf(DataValue? value) => value is DocumentValue document ? JsonNode.Parse(document.Json.Span) : null;
 
     /// <summary>The objects of random tests are created with a, n and l, which no client removes.</summary>
     public static bool HasHusk(JsonNode? node) =>

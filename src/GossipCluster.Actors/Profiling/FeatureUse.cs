@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Data.Devices;
 
 namespace GossipCluster.Actors.Profiling;
 
@@ -24,6 +24,6 @@ public sealed class FeatureUse
     {
         if (request.NeedsMajority && !_hasDecisions) _hasDecisions = true;
         if (request.IsOfLimit && !_hasLimits) _hasLimits = true;
-        if (request.Operation is Operation.SyncDevice sync) _userDevicesMax[request.Key.Type] = sync.UserDevicesMax;
+        if (request.Operation is SyncDevice sync) _userDevicesMax[request.Key.Type] = sync.UserDevicesMax;
     }
 }

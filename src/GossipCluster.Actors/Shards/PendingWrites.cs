@@ -27,7 +27,7 @@ internal sealed class PendingWrite(WriteCommand command, ReplicaAddress address)
 
     /// <summary>The reply if the shard stops. Redis reads and deciding reads also travel as writes.</summary>
     public static WriteReply Interrupted(WriteCommand command) => command.Operation
-        is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true } or Operation.Conditional { Inner: null }
+        is { IsRead: true } or Operation.Conditional { Inner: null }
         ? InterruptedRead
         : InterruptedWrite;
 

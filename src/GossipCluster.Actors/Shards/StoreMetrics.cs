@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using GossipCluster.Actors.Telemetry;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 
@@ -28,8 +29,8 @@ internal static class StoreMetrics
     public static void Ended(WriteReply reply, TimeSpan took, WriteCommand command)
     {
         // The client of a blocking command wants it to take long.
-        if (command.Operation is Operation.OnBucket { Patience.Ticks: > 0 }) return;
-        Ended(reply, took, command.Operation is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true });
+        if (command.Operation is OnBucket { Patience.Ticks: > 0 }) return;
+        Ended(reply, took, command.Operation is { IsRead: true });
     }
 
     public static void Ended(WriteReply reply, TimeSpan took, bool onlyReads = false) => (onlyReads ? Reads : Writes).Record(took.TotalSeconds, reply switch

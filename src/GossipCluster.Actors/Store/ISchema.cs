@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -131,8 +132,8 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     /// </summary>
     public OperationError? Refuse(Operation operation) => Properties.Retired
         && operation.WithoutConditions()
-            is not (null or Operation.Delete or Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true }
-                or Operation.ForgetDevice)
+            is not (null or Operation.Delete or { IsRead: true }
+                or ForgetDevice)
         ? new OperationError(OperationProblem.Retired, $"The bucket type '{Name}' is retired: its keys can be read and deleted. To write to it again, set its property \"retired\" to false.", DataType)
         : null;
 }

@@ -4,7 +4,7 @@ using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Nodes;
-using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Cli.Transfer;
 

@@ -85,7 +85,7 @@ internal sealed class Shard
         }
     }
 
-    /// <summary>Starts a write, or Redis commands, for a client of this node.</summary>
+    /// <summary>Starts a write, or another operation, for a client of this node.</summary>
     public void Write(IReply<WriteReply> client, WriteCommand command, ReplicaAddress replica, IWriteTrace? trace)
     {
         if (ReasonToRefuse() is { } reason) client.Send(new WriteReply.Unavailable(reason, WriteReplies.RetryAfter));

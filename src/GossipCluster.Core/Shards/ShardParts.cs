@@ -1,4 +1,5 @@
 using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Atomic;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -46,7 +47,8 @@ internal sealed class ShardParts
         var tenures = Add(new Tenures(shard, census, voting));
         Escrow = Add(new Escrow(shard, Replicas, tenures, relay));
         var ballots = Add(new BallotCensus(shard, Replicas, census, deciding));
-        var consensusParts = new ConsensusParts(shard, deciding, Running, ballots, voting, Syncs, regionWaits, Room);
+        var buckets = new BucketDrafter(shard, Room);
+        var consensusParts = new ConsensusParts(shard, deciding, Running, ballots, voting, Syncs, regionWaits, Room, buckets);
         var decisions = Add(new Decisions(consensusParts, Replicas));
         var barriers = Add(new ReadBarriers(shard, latency));
         var comparisons = Add(new KeyComparisons(shard, Room));
@@ -83,7 +85,7 @@ internal sealed class ShardParts
 
         Invariants = Add(new InvariantChecks(shard, Replicas, journal));
         Audits = Add(new Audits(shard, Replicas, Work, Invariants, journal));
-        Exports = Add(new Exports(shard, Replicas, Work, Syncs, Requests, deciding.Buckets));
+        Exports = Add(new Exports(shard, Replicas, Work, Syncs, Requests));
         Divergence = new Divergence(shard, Replicas, Syncs, pacing, Hints, voting, Audits, droppedIds);
 
         // All other parts see a peer's message before the replica does.

@@ -56,7 +56,7 @@ internal sealed class KeyCall
     public Deciding Deciding => _onKey is null || _onKey.Decides || _onKey.DecidesWith?.Invoke(Words) == true ? Deciding.Always
         : _onKey.Takes || _onKey.TakesWith?.Invoke(Words) == true ? Deciding.IfPossible : Deciding.Never;
 
-    /// <inheritdoc cref="Core.Data.Types.Operation.OnBucket.Patience"/>
+    /// <inheritdoc cref="OnBucket.WaitTime"/>
     public TimeSpan Patience { get; set; }
 
     public bool IsInTransaction { get; set; }

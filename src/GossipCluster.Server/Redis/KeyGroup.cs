@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
@@ -47,14 +48,14 @@ internal struct KeyGroup(KeyCall first)
         var commands = new IReadOnlyList<ReadOnlyMemory<byte>>[_count];
         for (var (call, i) = (first, 0); call is not null; call = call.Next) commands[i++] = call.Words;
         var seed = (ulong)Random.Shared.NextInt64();
-        if (!IsAtomic) return new Operation.RunCommands(commands, OnlyReads, r, seed, first.IsInTransaction) { Room = _room };
+        if (!IsAtomic) return new RunCommands(commands, OnlyReads, r, seed, first.IsInTransaction) { Room = _room };
 
-        return new Operation.RunInBucket(commands, seed, first.IsInTransaction)
+        return new RunInBucket(commands, seed, first.IsInTransaction)
         {
             OnlyReads = OnlyReads,
             Grows = Grows,
             Room = _room,
-            Patience = first.Patience,
+            WaitTime = first.Patience,
         };
     }
 
@@ -63,7 +64,7 @@ internal struct KeyGroup(KeyCall first)
     {
         switch (reply)
         {
-            case WriteReply.Written { Replies: { } replies } written: Distribute(replies, written.Copies); break;
+            case WriteReply.Written { Result: RedisReplies replies } written: Distribute(replies.Items, written.Copies); break;
 
             // A transaction reports only its first command that did not fit, so its room doubles.
             case WriteReply.Refused { Error.RoomNeeded: { } needed }:

@@ -1,5 +1,6 @@
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
@@ -33,7 +34,7 @@ public sealed class RequestRecorderTests
     [Fact]
     public void Quick_requests_those_of_the_node_itself_and_those_that_want_to_wait_are_not_kept()
     {
-        var waiting = new Operation.RunInBucket([[RedisText.WordOf("XREAD")]], 0, false) { Patience = TimeSpan.FromSeconds(1) };
+        var waiting = new RunInBucket([[RedisText.WordOf("XREAD")]], 0, false) { WaitTime = TimeSpan.FromSeconds(1) };
 
         End(Request, atMs: 99);
         End(Request with { Origin = null }, atMs: 500);

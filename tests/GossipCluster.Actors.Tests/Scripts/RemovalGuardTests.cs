@@ -13,7 +13,7 @@ public sealed class RemovalGuardTests
     private const string Read = "local k = KEYS[1] local v = redis.call('get', k) ";
     private const string Take = Read + "redis.call('del', k) ";
 
-    private readonly Replica _replica = new(new ReplicaId(NodeName.Of("a"), 1), new ReplicaOptions { Scripts = LuaEngine.Shared });
+    private readonly Replica _replica = new(new ReplicaId(NodeName.Of("a"), 1), new ReplicaOptions { Features = new(LuaEngine.Shared) });
 
     [Theory]
     [InlineData("70", Take + "return tonumber(v)")]
@@ -81,7 +81,7 @@ public sealed class RemovalGuardTests
 
     private IReadOnlyList<RedisReply> Run(params string[][] commands)
     {
-        var run = new Operation.RunCommands([.. commands.Select(Operation.Utf8)], OnlyReads: false, R: 1, Seed: 1, IsAtomic: false);
+        var run = new RunCommands([.. commands.Select(Operation.Utf8)], OnlyReads: false, R: 1, Seed: 1, IsAtomic: false);
         var now = DateTimeOffset.FromUnixTimeSeconds(1_700_000_000);
         var context = new WriteContext(now, MayRemove: true, TimeToLive: new(TimeToLive.Never)) { NeedsMoreThanMajority = true };
         return _replica.Stage(DataType.Map, Key.Of("redis", "0", "k"), run, context).Replies!;

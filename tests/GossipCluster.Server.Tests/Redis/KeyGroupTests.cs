@@ -32,7 +32,7 @@ public sealed class KeyGroupTests
         Assert.Equal([true, false, false], calls.Select(call => call.IsDone));
         Assert.Equal((800L, 900L), (calls[1].Needed, calls[1].Room));
         var again = KeyGroup.ByKey([calls[1]])[0];
-        Assert.Equal(("GET", 900L), (NamesOf(again), ((Operation.RunCommands)again.ToOperation(r: 1)).Room));
+        Assert.Equal(("GET", 900L), (NamesOf(again), ((RunCommands)again.ToOperation(r: 1)).Room));
     }
 
     [Theory]
@@ -78,5 +78,5 @@ public sealed class KeyGroupTests
 
     private static string NamesOf(KeyGroup group) =>
         string.Join(
-            ' ', ((Operation.RunCommands)group.ToOperation(r: 1)).Commands.Select(words => Encoding.ASCII.GetString(words[0].Span)));
+            ' ', ((RunCommands)group.ToOperation(r: 1)).Commands.Select(words => Encoding.ASCII.GetString(words[0].Span)));
 }

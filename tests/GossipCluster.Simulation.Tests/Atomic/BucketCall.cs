@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -15,13 +16,13 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
     /// <summary>The name under which it is in the log; null if it only reads.</summary>
     public string? Name { get; init; }
 
-    /// <inheritdoc cref="Operation.RunInBucket.Room"/>
+    /// <inheritdoc cref="RunInBucket.Room"/>
     public long Room { get; init; }
 
-    /// <inheritdoc cref="Operation.OnBucket.Patience"/>
+    /// <inheritdoc cref="OnBucket.WaitTime"/>
     public TimeSpan Patience { get; init; }
 
-    /// <inheritdoc cref="Operation.OnBucket.Grows"/>
+    /// <inheritdoc cref="OnBucket.Grows"/>
     public bool Grows { get; init; }
 
     /// <summary>How many primaries must have its changes.</summary>
@@ -46,9 +47,9 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
         var n = world.Plan.N;
         var majority = (n / 2) + 1;
         var words = commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')));
-        var run = new Operation.RunInBucket([.. words], Seed: 1, IsTransaction: true)
+        var run = new RunInBucket([.. words], Seed: 1, IsTransaction: true)
         {
-            OnlyReads = Name is null, Room = Room, Patience = Patience, Grows = Grows,
+            OnlyReads = Name is null, Room = Room, WaitTime = Patience, Grows = Grows,
         };
         var command = new WriteCommand(Bucket, DataType.Map, run, new WriteQuorum(n, majority, majority, Pw, 0))
         {

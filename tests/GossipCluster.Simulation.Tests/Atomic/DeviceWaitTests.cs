@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -13,16 +14,16 @@ public sealed class DeviceWaitTests
 {
     private static readonly DeviceName Till = new("ann", "till");
 
-    private static readonly Operation PutTea = new Operation.AtomicBatch(DataType.Document, [OnTea(DocumentSteps.Put("{}"))]);
+    private static readonly Operation PutTea = new AtomicBatch(DataType.Document, [OnTea(DocumentSteps.Put("{}"))]);
 
     private readonly Story _story = new(change: plan => plan with { HasAtomicBucket = true });
     private readonly ulong _mark;
 
-    public DeviceWaitTests() => _mark = Await(Send(_story.B, new Operation.SyncDevice(Till, [], []))).Sync.Mark;
+    public DeviceWaitTests() => _mark = Await(Send(_story.B, new SyncDevice(Till, [], []))).Sync.Mark;
 
-    private Operation.SyncDevice Wait => new(Till, [], [new RangeQuestion(NameRange.Root, Sum: 0)])
+    private SyncDevice Wait => new(Till, [], [new RangeQuestion(NameRange.Root, Sum: 0)])
     {
-        Mark = _mark, Epoch = 0, Patience = TimeSpan.FromSeconds(5),
+        Mark = _mark, Epoch = 0, WaitTime = TimeSpan.FromSeconds(5),
     };
 
     [Fact]
@@ -30,7 +31,7 @@ public sealed class DeviceWaitTests
     {
         Request[] waiting = [Send(_story.A, Wait), Send(_story.B, Wait), Send(_story.C, Wait)];
         Await(Send(_story.B, PutTea, bucket: "south"));
-        Await(Send(_story.B, new Operation.SyncDevice(Till with { User = "bob" }, [], [])));
+        Await(Send(_story.B, new SyncDevice(Till with { User = "bob" }, [], [])));
         _story.Wait(4.5);
         Assert.All(waiting, request => Assert.Null(request.Reply));
 
@@ -75,7 +76,7 @@ public sealed class DeviceWaitTests
         var waiting = Send(_story.C, Wait);
         _story.Wait(.3);
 
-        Await(Send(_story.B, status == DeviceStatus.MarkLost ? new Operation.ForgetDevice(Till) : new Operation.NoteRestore()));
+        Await(Send(_story.B, status == DeviceStatus.MarkLost ? new ForgetDevice(Till) : new NoteRestore()));
         _story.Wait(.05);
 
         Assert.Equal(status, waiting.Sync.Status);
@@ -88,7 +89,7 @@ public sealed class DeviceWaitTests
         var step = OnTea(DocumentSteps.Edit(string.Concat(Enumerable.Repeat("/a", 100)), DocumentSteps.Remove));
         _story.Wait(.3);
 
-        Await(Send(_story.B, new Operation.SyncDevice(Till, [new DeviceChange(1, 1, 1, [step])], []) { Mark = _mark, Epoch = 0 }));
+        Await(Send(_story.B, new SyncDevice(Till, [new DeviceChange(1, 1, 1, [step])], []) { Mark = _mark, Epoch = 0 }));
         _story.Wait(.05);
 
         Assert.Equal("too-deep", waiting.Sync.Outcomes!.Runs[0].Refused[0].Refusal.Error);
@@ -97,12 +98,12 @@ public sealed class DeviceWaitTests
     [Fact]
     public void The_index_is_dropped_when_no_device_asks_any_more()
     {
-        Assert.False(_story.A.ReplicaOf(0).Tags.IsEmpty);
+        Assert.False(TagIndexes.Of(_story.A.ReplicaOf(0).Durable).IsEmpty);
 
         _story.A.Do(shard => shard.SeeMemory(new MemoryUse(80_000, 100_000)));
         _story.Wait(130);
 
-        Assert.True(_story.A.ReplicaOf(0).Tags.IsEmpty);
+        Assert.True(TagIndexes.Of(_story.A.ReplicaOf(0).Durable).IsEmpty);
     }
 
     [Theory]
@@ -114,7 +115,7 @@ public sealed class DeviceWaitTests
         for (var place = 0; place < fullCount; place++) _story.Member(place).Do(shard => shard.SeeMemory(new MemoryUse(92_000, 100_000)));
         _story.Wait(3);
 
-        Assert.Equal(status, Await(Send(_story.C, new Operation.SyncDevice(new("bob", "phone"), [], []))).Sync.Status);
+        Assert.Equal(status, Await(Send(_story.C, new SyncDevice(new("bob", "phone"), [], []))).Sync.Status);
         Assert.Single(Await(Send(_story.C, Wait)).Sync.Ranges[0].Documents);
     }
 
@@ -142,7 +143,7 @@ public sealed class DeviceWaitTests
     {
         public WriteReply? Reply { get; private set; }
 
-        public DeviceReply Sync => DeviceReplies.OfSync(Assert.IsType<WriteReply.Written>(Reply).Replies!);
+        public DeviceReply Sync => (DeviceReply)Assert.IsType<WriteReply.Written>(Reply).Result!;
 
         public void Send(WriteReply reply) => Reply = reply;
     }

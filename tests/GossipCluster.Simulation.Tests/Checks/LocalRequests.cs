@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
@@ -64,7 +65,7 @@ internal sealed class LocalRequests(Simulation world)
 
     private Func<object?> Command(SimNode node, string command, bool onlyReads = false)
     {
-        var commands = new Operation.RunCommands([Operation.Utf8(command.Split(' '))], onlyReads, R, Seed: 1);
+        var commands = new RunCommands([Operation.Utf8(command.Split(' '))], onlyReads, R, Seed: 1);
         var op = world.Write(node, Text, DataType.Map, commands, timeout: Timeout, timeToLive: new TimeToLive(TimeToLive.Never));
         return () => op.Reply;
     }

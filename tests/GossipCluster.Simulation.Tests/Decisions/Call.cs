@@ -50,7 +50,7 @@ internal sealed class Call(Simulation world, string key, string commands, Decidi
     {
         var (n, majority) = (world.Plan.N, (world.Plan.N / 2) + 1);
         var words = commands.Split("; ").Select(command => Operation.Utf8(command.Split(' ')));
-        var run = new Operation.RunCommands([.. words], OnlyReads: false, R: 1, Seed: 1, IsAtomic: true);
+        var run = new RunCommands([.. words], OnlyReads: false, R: 1, Seed: 1, IsAtomic: true);
         quorum ??= new WriteQuorum(n, majority, majority, Decides ? 0 : majority, 0);
         var command = new WriteCommand(Core.Data.Items.Key.Of("redis", "0", key), DataType.Map, run, quorum.Value)
         {

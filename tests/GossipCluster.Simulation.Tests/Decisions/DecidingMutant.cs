@@ -3,7 +3,6 @@ using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Consensus;
-using GossipCluster.Core.Shards.Coordination;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -142,9 +141,9 @@ public enum DecidingMutant
     VacantPlace,
 }
 
-internal sealed class SimDecidingRules(DecidingMutant mutant, BucketRules? buckets) : DecidingRules
+internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
 {
-    public override BucketRules Buckets { get; } = buckets ?? new()
+    public BucketRules Buckets { get; } = new()
     {
         RollsBack = mutant != DecidingMutant.NoRollBack,
         FindsReceipts = mutant != DecidingMutant.NoReceipts,

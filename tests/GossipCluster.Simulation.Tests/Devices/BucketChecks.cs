@@ -1,4 +1,6 @@
 using System.Text;
+using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Decisions;
@@ -22,7 +24,7 @@ internal sealed class BucketChecks(Headquarters headquarters, IReadOnlyList<Devi
     {
         foreach (var node in world.Nodes.Where(node => node is { IsAlive: true, KnowsTypes: true }))
         {
-            var tags = node.ReplicaOf(0).Tags;
+            var tags = TagIndexes.Of(node.ReplicaOf(0).Durable);
             if (tags.IsEmpty) continue;
 
             var mismatch = tags.FindMismatch();
@@ -91,7 +93,7 @@ internal sealed class BucketChecks(Headquarters headquarters, IReadOnlyList<Devi
         _world.Require(OnlyOperations, IsCurrent(stored), $"the bucket has {string.Join(", ", stored)}");
     }
 
-    private static string? TextOf(DataValue? value) => value is DataValue.Document found ? Encoding.UTF8.GetString(found.Json.Span) : null;
+    private static string? TextOf(DataValue? value) => value is DocumentValue found ? Encoding.UTF8.GetString(found.Json.Span) : null;
 
     private bool IsCurrent(Dictionary<string, string?> texts) =>
         texts.Count == _history.Current.Count && _history.Current.All(model => texts.GetValueOrDefault(model.Key) == model.Value.Text);

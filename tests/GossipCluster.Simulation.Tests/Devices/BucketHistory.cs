@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using static GossipCluster.Simulation.Tests.Devices.OfflinePromises;

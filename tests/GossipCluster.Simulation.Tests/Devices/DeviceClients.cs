@@ -25,7 +25,7 @@ internal sealed class DeviceClients(Random random, OfflineMutant mutant) : IDeci
 
     /// <summary>The fast schedule of repairs doubles the cost of a run, so fewer runs get it.</summary>
     public SimPlan Adapt(SimPlan plan) =>
-        plan with { Buckets = _plan.BucketRulesWith(random), IsScheduleFast = plan.IsScheduleFast && OneIn(4) };
+        _plan.WithRulesOfNodes(plan, random) with { IsScheduleFast = plan.IsScheduleFast && OneIn(4) };
 
     public void Send(Simulation world, string value)
     {

@@ -1,4 +1,6 @@
 using System.Text;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
@@ -30,7 +32,7 @@ internal sealed class Headquarters(SimEndpoint endpoint)
     public WriteCommand BatchOf(params Intent[] intents)
     {
         var steps = _history.Traced(new ModelChange(intents), intents.Select(Translation.ToCore));
-        return endpoint.CommandOf(new Operation.AtomicBatch(DataType.Document, steps));
+        return endpoint.CommandOf(new AtomicBatch(DataType.Document, steps));
     }
 
     /// <summary>A put or delete of one key, which takes another way through the proposer than a batch.</summary>
@@ -60,7 +62,7 @@ internal sealed class Headquarters(SimEndpoint endpoint)
 
     public void AllowLostMarks() => _interventions.Add(new Intervention(LosesMark: true, Device: null, _world.Now));
 
-    public void Forget(string device) => Intervene(new Operation.ForgetDevice(new DeviceName("user", device)), device);
+    public void Forget(string device) => Intervene(new ForgetDevice(new DeviceName("user", device)), device);
 
     /// <summary>Writes the documents of an earlier moment into the living cluster, as <c>gossip restore</c> does.</summary>
     public void Restore(int moment, IEnumerable<string> keys)
@@ -87,12 +89,12 @@ internal sealed class Headquarters(SimEndpoint endpoint)
            select new Intent(verb, key, Label: 0) { Document = document },
     ];
 
-    private void NoteRestore(Action? then) => Intervene(new Operation.NoteRestore(), device: null, then);
+    private void NoteRestore(Action? then) => Intervene(new NoteRestore(), device: null, then);
 
     private void Intervene(Operation operation, string? device, Action? then = null)
     {
         _world.Trace($"the operator sends {operation.GetType().Name} {device}");
-        var intervention = new Intervention(LosesMark: operation is Operation.ForgetDevice, device, _world.Now);
+        var intervention = new Intervention(LosesMark: operation is ForgetDevice, device, _world.Now);
         _interventions.Add(intervention);
         endpoint.Send(endpoint.CommandOf(operation), reply =>
         {

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Simulation.Tests.Devices;
@@ -28,7 +29,7 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
     public bool RestoresBucket { get; init; }
 
     /// <summary>The rules of nodes, without the mutant.</summary>
-    private BucketRules OfNodes { get; init; } = BucketRules.Standard;
+    private DeviceSizes OfNodes { get; init; } = new();
 
     private DeviceRules OfDevices { get; init; } = new();
 
@@ -57,7 +58,10 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
         return random.Next(4) == 0 ? plan : plan.WithSmallLimits(random);
     }
 
-    public BucketRules BucketRulesWith(Random random) => OfNodes with
+    public SimPlan WithRulesOfNodes(SimPlan plan, Random random) =>
+        plan with { Buckets = new BucketRules { RollsBack = Mutant != OfflineMutant.NoRollBack }, Devices = SyncRulesWith(random) };
+
+    private DeviceSyncRules SyncRulesWith(Random random) => new()
     {
         KeepsRunsApart = Mutant != OfflineMutant.OneNumber,
         RemembersDroppedRuns = Mutant != OfflineMutant.RunsDroppedSilently,
@@ -67,12 +71,11 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
         ChecksRevision = Mutant != OfflineMutant.AnyRevision,
         ChecksEpoch = Mutant != OfflineMutant.AnyEpoch,
         TagsFollowDrafts = Mutant != OfflineMutant.TagsIgnoreDrafts,
-        RollsBack = Mutant != OfflineMutant.NoRollBack,
-        Devices = Mutant == OfflineMutant.MarkTooSmall ? OfNodes.Devices with { SpansMax = 1 } : OfNodes.Devices,
+        Sizes = Mutant == OfflineMutant.MarkTooSmall ? OfNodes with { SpansMax = 1 } : OfNodes,
     };
 
     public bool OverfillsMark(int runCount, int refusalCount) =>
-        runCount > OfNodes.Devices.RunsMax || refusalCount > OfNodes.Devices.SpansMax;
+        runCount > OfNodes.RunsMax || refusalCount > OfNodes.SpansMax;
 
     private static T Pick<T>(Random random, params T[] from) => from[random.Next(from.Length)];
 
@@ -80,7 +83,7 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
     private OfflinePlan WithSmallLimits(Random random)
     {
         var uploadRuns = random.Next(1, 3);
-        var real = OfNodes.Devices;
+        var real = OfNodes;
         var sizes = real with
         {
             RunsMax = 2 * uploadRuns,
@@ -96,6 +99,6 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
             RangesMax = Pick(random, 1, 8, 8),
             ListedTagsMax = Pick(random, 0, 1, 8),
         };
-        return this with { OfNodes = OfNodes with { Devices = sizes }, OfDevices = ofDevices };
+        return this with { OfNodes = sizes, OfDevices = ofDevices };
     }
 }

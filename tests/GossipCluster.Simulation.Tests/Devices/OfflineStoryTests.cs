@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Offline;
@@ -154,7 +155,7 @@ public sealed class OfflineStoryTests
         shop.Forget(till);
         shop.Sync(till);
 
-        shop.Write(shop.Endpoint.CommandOf(new Operation.ForgetDevice(new DeviceName("user", till.Name))));
+        shop.Write(shop.Endpoint.CommandOf(new ForgetDevice(new DeviceName("user", till.Name))));
 
         AssertBreaks(OfflinePromises.ResetsHaveCause, () => shop.Exchange(till));
     }
@@ -208,7 +209,7 @@ public sealed class OfflineStoryTests
         var bucket = shop.Endpoint.History.Bucket;
         BucketChecks.CheckTags(shop.Cluster.World);
 
-        var index = shop.Cluster.A.ReplicaOf(0).Tags.Use(bucket, now: 0, recentSumsMin: 0);
+        var index = TagIndexes.Of(shop.Cluster.A.ReplicaOf(0).Durable).Use(bucket, now: 0, recentSumsMin: 0);
         index.Set(bucket.AtomicSibling("tea"u8), document: null);
 
         AssertBreaks(OfflinePromises.TagsMatchScan, () => BucketChecks.CheckTags(shop.Cluster.World));

@@ -12,7 +12,7 @@ internal sealed class Shop
     public Shop(OfflineMutant mutant = OfflineMutant.None)
     {
         _plan = new OfflinePlan(mutant);
-        Cluster = new Story(change: plan => plan with { Buckets = _plan.BucketRulesWith(_random) });
+        Cluster = new Story(change: plan => _plan.WithRulesOfNodes(plan, _random));
         Endpoint = new SimEndpoint(Cluster.World, _random, _plan);
         Headquarters = new Headquarters(Endpoint);
     }

@@ -31,14 +31,14 @@ internal sealed class SimEndpoint(Simulation world, Random random, OfflinePlan p
     public void Sync(Protocol.SyncRequest request, Action<DeviceReply?> answered)
     {
         var device = new DeviceName("user", request.Device);
-        var sync = new Operation.SyncDevice(device, [.. request.Changes.Select(Admit)], [.. request.Ranges.Select(Translation.ToCore)])
+        var sync = new SyncDevice(device, [.. request.Changes.Select(Admit)], [.. request.Ranges.Select(Translation.ToCore)])
         {
-            Mark = request.Mark, Revision = request.Revision, Epoch = request.Epoch, Patience = TimeSpan.FromSeconds(request.WaitSeconds),
+            Mark = request.Mark, Revision = request.Revision, Epoch = request.Epoch, WaitTime = TimeSpan.FromSeconds(request.WaitSeconds),
         };
         Check.That(sync.Complaint is null, $"{request.Device} has sent a bad request: {sync.Complaint}");
         if (plan.Mutant == OfflineMutant.NeverWakes && request.WaitSeconds > 0) return;
 
-        var command = CommandOf(sync) with { Timeout = Timeout + sync.Patience };
+        var command = CommandOf(sync) with { Timeout = Timeout + sync.WaitTime };
         Send(command, reply => answered(reply is WriteReply.Written written ? ReplyTo(sync, written) : null));
     }
 
@@ -70,15 +70,15 @@ internal sealed class SimEndpoint(Simulation world, Random random, OfflinePlan p
         return result!;
     }
 
-    private static DeviceRun WithForbidden(DeviceRun run, Operation.SyncDevice sync)
+    private static DeviceRun WithForbidden(DeviceRun run, SyncDevice sync)
     {
         var forbidden = sync.Changes.Where(change => change.Run == run.Id && change.Refusal == Forbidden).Select(change => change.Number);
         return run with { Refused = [.. run.Refused, .. forbidden.Select(number => new RefusedSpan(number, number, Forbidden, 0))] };
     }
 
-    private DeviceReply ReplyTo(Operation.SyncDevice sync, WriteReply.Written written)
+    private DeviceReply ReplyTo(SyncDevice sync, WriteReply.Written written)
     {
-        var reply = DeviceReplies.OfSync(written.Replies!);
+        var reply = (DeviceReply)written.Result!;
         if (plan.Mutant == OfflineMutant.DeletesNotSent)
             return reply with { Ranges = [.. reply.Ranges.Select(answer => answer with { Gone = [] })] };
         if (plan.Mutant != OfflineMutant.RefusalBypassesMark || reply.Outcomes is not { } outcomes) return reply;

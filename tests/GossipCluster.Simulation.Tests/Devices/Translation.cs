@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using Protocol = GossipCluster.Offline.Protocol;
@@ -20,7 +22,7 @@ internal static class Translation
     {
         Protocol.StepKind.Create => new(Put(step.Json!)) { IfNoneMatch = [ValueTag.Any] },
         Protocol.StepKind.Put => new(Put(step.Json!)) { IfMatch = [ValueTag.Any] },
-        Protocol.StepKind.Edit => new(new Operation.EditDocument(EditOf(JsonElement.Parse(step.Json!)))),
+        Protocol.StepKind.Edit => new(new EditDocument(EditOf(JsonElement.Parse(step.Json!)))),
         _ => new(Operation.Delete.Instance),
     });
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -144,7 +145,7 @@ internal sealed class CheckoutClients(Random random, QueryMutant mutant = QueryM
         var n = world.Plan.N;
         var steps = order is null ? [StepOf("orders", edit: null), StepOf("stock", edit: null)] : StepsOf(order);
         var quorum = new WriteQuorum(n, world.Plan.W, world.Plan.W, 0, 0);
-        var command = new WriteCommand(Bucket, DataType.Document, new Operation.AtomicBatch(DataType.Document, steps), quorum)
+        var command = new WriteCommand(Bucket, DataType.Document, new AtomicBatch(DataType.Document, steps), quorum)
         {
             Timeout = TimeSpan.FromSeconds(2), Deciding = Deciding.Always, Id = order?.Id, TimeToLive = null,
         };
@@ -172,10 +173,11 @@ internal sealed class CheckoutClients(Random random, QueryMutant mutant = QueryM
         public void Send(WriteReply reply)
         {
             Reply = reply;
-            if (reply is not WriteReply.Written { Replies: [var orders, var stock] }) return;
+            if (reply is not WriteReply.Written { Result: BatchResult result }) return;
+            if (result.ReadKeys().ToList() is not [var orders, var stock]) return;
 
-            if (NodeOf(BatchRunner.Read(orders).Value)?["all"] is JsonArray all) Orders = [.. all.Select(name => name!.ToJsonString())];
-            Left = (int?)NodeOf(BatchRunner.Read(stock).Value)?["left"];
+            if (NodeOf(orders.Value)?["all"] is JsonArray all) Orders = [.. all.Select(name => name!.ToJsonString())];
+            Left = (int?)NodeOf(stock.Value)?["left"];
         }
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Simulation.Tests.Checks;
@@ -49,7 +50,7 @@ internal sealed class DocumentChecks(Simulation world)
         CheckLastWrite(key, document);
         foreach (var attempts in world.Ops.Where(op => op.Key == key).GroupBy(op => op.Repeats ?? op))
         {
-            var root = (attempts.Key.Operation as Operation.EditDocument)?.Root;
+            var root = (attempts.Key.Operation as EditDocument)?.Root;
             if (root is DocumentStep.Default { Then: DocumentStep.Enter added }) CheckCart(document, added, [.. attempts]);
             if (root is DocumentStep.Enter { Members: [{ Step: DocumentStep.Append } append] }) CheckAppend(key, document, append);
         }
@@ -65,7 +66,7 @@ internal sealed class DocumentChecks(Simulation world)
             ClientOp[] ops =
             [
                 world.Write(primaries[0], key, DataType.Document, Operation.Delete.Instance),
-                world.Write(primaries[^1], key, DataType.Document, new Operation.EditDocument(edit)),
+                world.Write(primaries[^1], key, DataType.Document, new EditDocument(edit)),
             ];
             world.AdvanceUntil(() => Array.TrueForAll(ops, op => op.Reply is not null));
         }
@@ -104,7 +105,7 @@ internal sealed class DocumentChecks(Simulation world)
         var others = writes.Where(write => write != last && (write.Op is not null || hasUnknown));
         if (!others.All(write => write.IsIn(attempt.Before, oracle))) return;
 
-        var shows = HasEffect(document, (attempt.Op.Operation as Operation.EditDocument)?.Root ?? DocumentSteps.Remove);
+        var shows = HasEffect(document, (attempt.Op.Operation as EditDocument)?.Root ?? DocumentSteps.Remove);
         if (world.Checks.Excuses(LastWritesShow, !shows && HasLostWrite(key))) return;
         world.Checks.That(LastWritesShow, shows, $"{key} does not show op {attempt.Op.Number}: {document?.ToJsonString()}");
     }

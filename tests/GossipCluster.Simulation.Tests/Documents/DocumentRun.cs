@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Simulation.Tests.Queries;
@@ -33,7 +34,7 @@ internal sealed class DocumentRun : ISeededRun, IClients
             Steps = Steps,
             SliceInterval = plan.SliceInterval ?? TimeSpan.FromMilliseconds(.1),
             BusyType = DataType.Document,
-            Replica = plan.Replica with { DocumentRules = new BrokenDocumentRules(mutant) },
+            Replica = plan.Replica with { Features = new(new BrokenDocumentRules(mutant)) },
         };
         World = new Simulation(plan, trace, this);
         _checks = new DocumentChecks(World);
@@ -75,10 +76,10 @@ internal sealed class DocumentRun : ISeededRun, IClients
         _queries?.Begin();
     }
 
-    private Operation.EditDocument AddToCart()
+    private EditDocument AddToCart()
     {
         var steps = Enter(("n", Increment(NextAmount(Cart))), ("l", Append($"{_writeCount}")), ($"m{_writeCount}", Set("true")));
-        return new Operation.EditDocument(Default("{'a':'x','n':0,'l':[]}", steps));
+        return new EditDocument(Default("{'a':'x','n':0,'l':[]}", steps));
     }
 
     /// <summary>Creates the document if no node has it. Otherwise most writes would be refused.</summary>

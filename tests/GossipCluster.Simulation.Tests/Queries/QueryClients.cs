@@ -81,7 +81,7 @@ internal sealed class QueryClients(Simulation world, IReadOnlyList<Key> keys, st
     {
         foreach (var durable in node.Protocols.Select(protocol => protocol.Replica.Durable))
         {
-            foreach (var index in durable.Indexes.Where(index => index.IsBuilt))
+            foreach (var index in ReplicaIndexes.Of(durable).Where(index => index.IsBuilt))
             {
                 var scanned = new ReplicaIndex(index.Definition, durable.Table, world.IndexRules);
                 while (!scanned.IsBuilt) scanned.BuildStep(durable.Keys);

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -17,7 +18,7 @@ internal sealed record Search(string Index, long From, long To, bool IsDescendin
     /// <summary>Where a document appears; null if it does not match.</summary>
     public byte[]? PositionOf(Key key, DataValue? value)
     {
-        if (value is not DataValue.Document document) return null;
+        if (value is not DocumentValue document) return null;
         if (Index == IndexList.Keys) return IndexPosition.Of(IndexValue.OfKeys, key.NameBytes);
 
         var member = Index.Split('/').Skip(1).Aggregate(JsonNode.Parse(document.Json.Span), (node, name) => (node as JsonObject)?[name]);

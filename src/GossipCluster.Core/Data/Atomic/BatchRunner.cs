@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
@@ -9,40 +8,32 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Atomic;
 
-/// <summary>Runs an <see cref="Operation.AtomicBatch"/>. Each operation replies with the state of its key, if that is wanted.</summary>
-public static class BatchRunner
+/// <summary>Runs an <see cref="AtomicBatch"/>. Each operation replies with the state of its key, if that is wanted.</summary>
+internal static class BatchRunner
 {
     private const string ReceiptName = "id";
     private const string RepliesName = "replies";
     private const string TooLargeToKeep =
         "Nothing was changed. A batch with an idempotency key can return 4 MiB, because its results are kept for retries.";
 
-    /// <summary>Reads the reply to one operation. Its value is null if the key does not exist, or was not asked for.</summary>
-    public static KeyReader Read(RedisReply reply)
-    {
-        var reader = new KeyReader();
-        if (reply is RedisReply.Bulk state) reader.TryJoin(new Record(RecordKind.KeyStates, state.Bytes), DotSet.Empty, out _);
-        return reader;
-    }
-
-    internal static async Sliced<StageResult> Run(BucketDraft bucket, Operation.AtomicBatch batch)
+    internal static async Sliced<StageResult> Run(BucketDraft bucket, AtomicBatch batch)
     {
         var start = bucket.Drafts.Savepoint;
         var receipt = await KeepReceipt(bucket, batch);
         if (receipt is { Error: not null } reused) return reused;
 
-        if (receipt is { Delta: null }) return bucket.ResultSince(start, await EarlierReplies(bucket, batch), error: null);
+        if (receipt is { Delta: null }) return bucket.ResultSince(start, new BatchResult(await EarlierReplies(bucket, batch)), error: null);
 
         var replies = new RedisReply[batch.Steps.Count];
         if ((await ApplyAll(bucket, batch, replies) ?? await KeepReplies(bucket, batch, replies)) is not { } error)
-            return bucket.ResultSince(start, replies, error: null);
+            return bucket.ResultSince(start, new BatchResult(replies), error: null);
 
         await bucket.RollBack(start);
-        return bucket.ResultSince(start, replies: null, error);
+        return bucket.ResultSince(start, result: null, error);
     }
 
     /// <summary>Stops at the first error. The caller must then roll back.</summary>
-    internal static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, Operation.AtomicBatch batch, RedisReply[]? replies)
+    internal static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, AtomicBatch batch, RedisReply[]? replies)
     {
         for (var i = 0; i < batch.Steps.Count; i++)
         {
@@ -59,7 +50,7 @@ public static class BatchRunner
     /// <summary>
     /// A retry must get what its first attempt has read. Otherwise a client would lose a job that it has read and deleted.
     /// </summary>
-    private static async Sliced<OperationError?> KeepReplies(BucketDraft bucket, Operation.AtomicBatch batch, RedisReply[] replies)
+    private static async Sliced<OperationError?> KeepReplies(BucketDraft bucket, AtomicBatch batch, RedisReply[] replies)
     {
         if (bucket.Context.Id is not { } id || batch.OnlyReads || !batch.Steps.Any(step => step.ReturnsValue)) return null;
 
@@ -68,7 +59,7 @@ public static class BatchRunner
         return isKept ? null : OperationError.TooLarge(TooLargeToKeep, batch.Type!.Value);
     }
 
-    private static async Sliced<IReadOnlyList<RedisReply>> EarlierReplies(BucketDraft bucket, Operation.AtomicBatch batch) =>
+    private static async Sliced<IReadOnlyList<RedisReply>> EarlierReplies(BucketDraft bucket, AtomicBatch batch) =>
         (await Receipts.Load(bucket, KeyOf(bucket, bucket.Context.Id!.Value, RepliesName)))?.Replies
             ?? [.. batch.Steps.Select(_ => RedisReply.Nil)];
 
@@ -76,12 +67,12 @@ public static class BatchRunner
         bucket.Key.HiddenSibling(RedisText.WordOf(string.Create(CultureInfo.InvariantCulture, $"{name}{id.MadeAt:x}-{id.Number:x}")).Span);
 
     /// <summary>Null without an idempotency key. If the result has no delta and no error, the batch has taken effect before.</summary>
-    private static async Sliced<StageResult?> KeepReceipt(BucketDraft bucket, Operation.AtomicBatch batch)
+    private static async Sliced<StageResult?> KeepReceipt(BucketDraft bucket, AtomicBatch batch)
     {
         if (bucket.Context.Id is not { } id || batch.OnlyReads) return null;
 
         // The time until a given moment differs in each attempt.
-        var changes = new Operation.AtomicBatch(batch.Type!.Value, [.. batch.Steps.Select(step => step with { TimeToLive = null })]);
+        var changes = new AtomicBatch(batch.Type!.Value, [.. batch.Steps.Select(step => step with { TimeToLive = null })]);
         var receipt = new Operation.Conditional(Inner: null) { ReceiptFor = changes };
         return await bucket.Run(DataType.Flag, KeyOf(bucket, id, ReceiptName), receipt, bucket.Context with { TimeToLive = null });
     }

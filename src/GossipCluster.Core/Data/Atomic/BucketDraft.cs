@@ -10,6 +10,9 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Atomic;
 
+/// <summary>Whether the voters have memory for a new hidden key, and whether the proposer has memory for a new index.</summary>
+internal readonly record struct DraftRoom(bool ForKey, bool ForIndex);
+
 /// <summary>An atomic bucket while one request runs on it. Each step is an ordinary operation on the draft of one key.</summary>
 /// <remarks>The deltas of all steps go into one proposal, so they are chosen together or not at all (docs/design.md#0063).</remarks>
 internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context, long freeBytes, Slicer slicer) : ICommandScope
@@ -23,7 +26,9 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     private readonly List<Key> _expired = [];
     private int _takenCount = drafts.Deltas.Count;
 
-    public required BucketRules Rules { get; init; }
+    public BucketRules Rules { get; } = BucketRules.In(drafts.Options);
+
+    public required DraftRoom Room { get; init; }
 
     /// <summary>How long clients may repeat a request with an idempotency key.</summary>
     public required TimeSpan RetryWindow { get; init; }
@@ -38,7 +43,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     public WriteContext Context => context;
 
-    public IScriptEngine? Scripts => drafts.Scripts;
+    public IScriptEngine? Scripts => drafts.Options.Features.Find<IScriptEngine>();
 
     public long Now => context.Now.ToUnixTimeMilliseconds();
 
@@ -59,7 +64,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public ulong Seed { get; set; }
 
     /// <summary>The keys of which a command has found none ready; null if it need not wait.</summary>
-    /// <remarks><see cref="Key"/> stands for all documents of the bucket.</remarks>
+    /// <remarks><see cref="Key"/> stands for all keys of the bucket.</remarks>
     public IReadOnlyList<Key>? Awaited { get; set; }
 
     /// <summary>True if the request has done nothing, because memory is short.</summary>
@@ -148,7 +153,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
         if (staged.Error is { Problem: OperationProblem.TooLarge } limit) throw Stop(limit.Sentence);
         if (staged.Error is { } error) return new RedisReply.Failure($"ERR {error.Sentence}");
 
-        Spend(StepBytes + drafts.LastWork + (staged.Delta?.Bytes.Length ?? 0));
+        Spend(StepBytes + drafts.Workspaces.Find<CommandRunner>()!.LastWork + (staged.Delta?.Bytes.Length ?? 0));
         return staged.Replies![0];
     }
 
@@ -156,7 +161,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public Sliced<StageResult> Run(KeyCommand command, Key key, IReadOnlyList<ReadOnlyMemory<byte>> args)
     {
         var seed = (ulong)Random(int.MaxValue);
-        var commands = new Operation.RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, seed, IsAtomic: true)
+        var commands = new RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, seed, IsAtomic: true)
         {
             ReplyBytesMax = ReplyBytesMax,
         };
@@ -195,8 +200,8 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     }
 
     /// <summary>The result of a request that began at a savepoint. Its delta only shows whether it has changed anything.</summary>
-    public StageResult ResultSince(Savepoint start, IReadOnlyList<RedisReply>? replies, OperationError? error) =>
-        new(drafts.Deltas.Count > start.DeltaCount ? drafts.Deltas[^1] : null, error, Missing: null) { Replies = replies };
+    public StageResult ResultSince(Savepoint start, OperationResult? result, OperationError? error) =>
+        new(drafts.Deltas.Count > start.DeltaCount ? drafts.Deltas[^1] : null, error, Missing: null) { Result = result };
 
     /// <summary>Redis has no such limits, so its clients expect no error that leaves half of a transaction.</summary>
     private static ScriptAbortedException Stop(string sentence) =>

@@ -7,7 +7,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Atomic;
 
-/// <summary>Runs one request on an atomic bucket.</summary>
+/// <summary>Runs the Redis commands of one request on an atomic bucket.</summary>
 /// <remarks>
 /// As in Redis, an error of one command does not stop the others. A command that exceeds a limit is <em>stopped</em>: it changes nothing
 /// and ends the request. A transaction is then taken back as a whole.
@@ -17,28 +17,25 @@ internal static class BucketRunner
     private static readonly OperationError Stopped =
         OperationError.TooLarge("The transaction has exceeded a limit of size. Nothing was changed.", DataType.Map);
 
-    public static Sliced<StageResult> Run(BucketDraft bucket, Operation.OnBucket operation) => operation switch
-    {
-        Operation.RunInBucket run => RunOnce(bucket, run),
-        Operation.AtomicBatch batch => BatchRunner.Run(bucket, batch),
-        _ => throw new UnreachableException(operation.GetType().Name),
-    };
-
-    private static async Sliced<StageResult> RunOnce(BucketDraft bucket, Operation.RunInBucket run)
+    public static async Sliced<StageResult> Run(BucketDraft bucket, RunInBucket run)
     {
         var start = bucket.Drafts.Savepoint;
         bucket.Seed = run.Seed;
         if (run.Id is { } given && await Receipts.Find(bucket, given) is { } earlier)
-            return earlier.Count > 0 ? bucket.ResultSince(start, earlier, error: null) : bucket.ResultSince(start, replies: null, Stopped);
+        {
+            return earlier.Count > 0
+                ? bucket.ResultSince(start, new RedisReplies(earlier), error: null)
+                : bucket.ResultSince(start, result: null, Stopped);
+        }
 
         var (replies, error) = await RunAll(bucket, run);
         var hasChanged = bucket.Drafts.Deltas.Count > start.DeltaCount;
         if (run.Id is { } id && (hasChanged || (id.IsRepeat && bucket.Rules.FencesEarlierAttempts)))
-            await Receipts.Keep(bucket, id, replies ?? []);
+            await Receipts.Keep(bucket, id, replies?.Items ?? []);
         return bucket.ResultSince(start, replies, error);
     }
 
-    private static async Sliced<CommandResult> RunAll(BucketDraft bucket, Operation.RunInBucket run)
+    private static async Sliced<(RedisReplies? Replies, OperationError? Error)> RunAll(BucketDraft bucket, RunInBucket run)
     {
         var start = bucket.Drafts.Savepoint;
         var room = run.Room > 0 ? run.Room : long.MaxValue;
@@ -64,11 +61,11 @@ internal static class BucketRunner
             catch (ScriptAbortedException stop)
             {
                 await bucket.RollBack(run.IsTransaction ? start : before);
-                return run.IsTransaction ? new(null, stop.OfTransaction) : new([.. replies, stop.Reply], null);
+                return run.IsTransaction ? (null, stop.OfTransaction) : (new RedisReplies([.. replies, stop.Reply]), null);
             }
         }
 
-        return new CommandResult(replies, null);
+        return (new RedisReplies(replies), null);
     }
 
     private static Sliced<RedisReply> Answer(BucketDraft bucket, IReadOnlyList<ReadOnlyMemory<byte>> words, bool onlyReads)

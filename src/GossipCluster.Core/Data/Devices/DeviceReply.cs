@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Devices;
 
@@ -17,14 +18,14 @@ public enum DeviceStatus
     /// <summary>The bucket has <see cref="DeviceLimits.DevicesMax"/> other devices.</summary>
     TooManyDevices,
 
-    /// <summary>The user has <see cref="Operation.SyncDevice.UserDevicesMax"/> other devices.</summary>
+    /// <summary>The user has <see cref="SyncDevice.UserDevicesMax"/> other devices.</summary>
     TooManyDevicesOfUser,
 
     /// <summary>The nodes have no memory for a new mark, or for the index of the bucket's tags.</summary>
     NoMemory,
 }
 
-/// <summary>The reply to an <see cref="Operation.SyncDevice"/>. Its mark and its documents are from the same moment.</summary>
+/// <summary>The reply to a <see cref="SyncDevice"/>. Its mark and its documents are from the same moment.</summary>
 /// <param name="Status">The other members have a meaning only with <see cref="DeviceStatus.Ok"/>.</param>
 /// <param name="Mark">The id of the device's mark.</param>
 /// <param name="Revision">How many of the device's changes were processed.</param>
@@ -32,13 +33,25 @@ public enum DeviceStatus
 /// <param name="Outcomes">Null if the device has sent no changes, and knows this revision.</param>
 /// <param name="Ranges">The answers to the first ranges of the request, in order.</param>
 public sealed record DeviceReply(
-    DeviceStatus Status, ulong Mark, long Revision, long Epoch, Outcomes? Outcomes, IReadOnlyList<RangeAnswer> Ranges)
+    DeviceStatus Status, ulong Mark, long Revision, long Epoch, Outcomes? Outcomes, IReadOnlyList<RangeAnswer> Ranges) : OperationResult
 {
+    // The numbers of the reply, or a span of refusals with a typical message.
+    private const int PartBytes = 128;
+
     /// <summary>How many changes this request has applied.</summary>
     public int AppliedCount { get; init; }
 
     /// <summary>How many changes this request has refused.</summary>
     public int RefusedCount { get; init; }
+
+    /// <inheritdoc/>
+    public override long Size => (PartBytes * (1 + SpanCount)) + Ranges.Sum(answer => answer.Size);
+
+    internal override bool HasData => true;
+
+    private int SpanCount => Outcomes?.Runs.Sum(run => run.Refused.Count) ?? 0;
+
+    internal override void Write(WireWriter writer) => DeviceResults.Reply.Write(writer, this);
 }
 
 /// <summary>Either the sums of a range's children, or all differences in the range.</summary>
@@ -50,6 +63,9 @@ public sealed record RangeAnswer(
     NameRange Range, IReadOnlyList<ulong>? Sums, IReadOnlyList<TaggedDocument> Documents, IReadOnlyList<ulong> Gone)
 {
     internal bool IsEqual => Sums is null && Documents.Count == 0 && Gone.Count == 0;
+
+    internal long Size => (sizeof(ulong) * (1L + (Sums?.Count ?? 0) + Documents.Count + Gone.Count))
+        + Documents.Sum(document => (long)document.Name.Length + document.Json.Length);
 }
 
 /// <summary>A document for a device.</summary>
@@ -59,8 +75,30 @@ public sealed record TaggedDocument(string Name, ulong Tag, ReadOnlyMemory<byte>
     public bool IsTooLarge => Json.IsEmpty;
 }
 
-/// <summary>The reply to an <see cref="Operation.ListDevices"/>. The total counts the devices of all pages.</summary>
-public sealed record DevicePage(int Total, IReadOnlyList<DeviceSummary> Devices, bool HasMore);
+/// <summary>The reply to a <see cref="ListDevices"/>. The total counts the devices of all pages.</summary>
+public sealed record DevicePage(int Total, IReadOnlyList<DeviceSummary> Devices, bool HasMore) : OperationResult
+{
+    private const int NumberBytes = 32;
+
+    /// <inheritdoc/>
+    public override long Size => Devices.Sum(device => NumberBytes + device.Name.User.Length + device.Name.Device.Length);
+
+    internal override bool HasData => true;
+
+    internal override void Write(WireWriter writer) => DeviceResults.Page.Write(writer, this);
+}
+
+/// <summary>The reply to a <see cref="ForgetDevice"/> or a <see cref="NoteRestore"/>.</summary>
+/// <param name="DeviceCount">How many devices were forgotten, or will be told.</param>
+public sealed record RosterChange(int DeviceCount) : OperationResult
+{
+    /// <inheritdoc/>
+    public override long Size => sizeof(int);
+
+    internal override bool HasData => false;
+
+    internal override void Write(WireWriter writer) => DeviceResults.Change.Write(writer, this);
+}
 
 /// <summary>A device, as an operator sees it.</summary>
 /// <param name="Name">Its user and name.</param>

@@ -124,7 +124,7 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     private Sliced<RedisReply?> OnNames(params string[] command)
     {
         ReadOnlyMemory<byte>[] words = [.. command.Select(Encoding.UTF8.GetBytes)];
-        var operation = new Operation.RunCommands([words], OnlyReads: false, R: 1, Seed: 0, IsAtomic: true);
+        var operation = new RunCommands([words], OnlyReads: false, R: 1, Seed: 0, IsAtomic: true);
         return Run(DataType.Map, NamesKeyOf(bucket.Key), operation);
     }
 

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using GossipCluster.Core.Data.Atomic;
-using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Devices;
 
@@ -8,7 +6,7 @@ namespace GossipCluster.Core.Data.Devices;
 /// <param name="before">The stored mark.</param>
 /// <param name="acknowledged">The revision whose outcomes the device has stored.</param>
 /// <param name="rules">The rules.</param>
-internal sealed class MarkEditor(DeviceMark before, long acknowledged, BucketRules rules)
+internal sealed class MarkEditor(DeviceMark before, long acknowledged, DeviceSyncRules rules)
 {
     private const string SharedMessage = "Many changes in a row were refused with this error, so their messages were not kept.";
 
@@ -19,7 +17,7 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, BucketRul
     private long _refusedCount = before.RefusedCount;
 
     /// <summary>False if another refusal would displace one that the device has not stored.</summary>
-    public bool HasRoom => _unacknowledgedCount < rules.Devices.SpansMax;
+    public bool HasRoom => _unacknowledgedCount < rules.Sizes.SpansMax;
 
     /// <summary>True if the change has certainly not been processed.</summary>
     public bool IsNew(DeviceChange change) => RunOf(change) is { } run && change.Number > run.Last;
@@ -49,12 +47,12 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, BucketRul
     {
         // A restored file can upload runs with low starts. They stay for now, so that the reply has their outcomes.
         var runs = _runs.Values.OrderBy(run => (_advanced.Contains(run.Id), run.Start, run.Id)).ToList();
-        var dropped = rules.RemembersDroppedRuns ? runs.SkipLast(rules.Devices.RunsMax) : [];
+        var dropped = rules.RemembersDroppedRuns ? runs.SkipLast(rules.Sizes.RunsMax) : [];
         var forgotten = dropped.Select(run => run.Start).Append(before.Outcomes.Forgotten).Max();
 
-        var kept = runs.TakeLast(rules.Devices.RunsMax).ToList();
+        var kept = runs.TakeLast(rules.Sizes.RunsMax).ToList();
         var revisions = kept.SelectMany(run => run.Refused).Select(span => span.Revision);
-        var droppedUpTo = revisions.OrderDescending().ElementAtOrDefault(rules.Devices.SpansMax);
+        var droppedUpTo = revisions.OrderDescending().ElementAtOrDefault(rules.Sizes.SpansMax);
         var outcomes = new Outcomes(forgotten, [.. kept.Select(run => Shortened(run, droppedUpTo))]);
         return before with { Revision = _revision, RefusedCount = _refusedCount, Outcomes = outcomes };
     }
@@ -84,7 +82,7 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, BucketRul
     {
         if (span.Revision <= acknowledged || span.Refusal.Error != next.Error) return null;
         if (span.Refusal == next) return next;
-        return _unacknowledgedCount > rules.Devices.SpansMax / 2 ? next with { Message = SharedMessage } : null;
+        return _unacknowledgedCount > rules.Sizes.SpansMax / 2 ? next with { Message = SharedMessage } : null;
     }
 
     /// <summary>Only an older copy of the device's file still needs acknowledged refusals, and each upload stores the whole mark.</summary>

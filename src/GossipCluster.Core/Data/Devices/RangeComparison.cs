@@ -1,6 +1,4 @@
 using GossipCluster.Core.Data.Atomic;
-using GossipCluster.Core.Data.Indexes;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Devices;
@@ -19,7 +17,7 @@ internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, bool m
 
     private int _visitedCount;
 
-    private int ReplyBytesMax => bucket.Rules.Devices.ReplyBytesMax;
+    private int ReplyBytesMax => bucket.SyncRules.Sizes.ReplyBytesMax;
 
     /// <summary>Answers the first questions, and at least one.</summary>
     public async Sliced<List<RangeAnswer>> Answer(IReadOnlyList<RangeQuestion> questions)

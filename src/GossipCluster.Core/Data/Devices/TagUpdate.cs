@@ -1,5 +1,4 @@
 using GossipCluster.Core.Data.Atomic;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 
@@ -12,7 +11,7 @@ internal sealed class TagUpdate(BucketDraft bucket, TagIndex index)
     // The fixed cost of the two hashes.
     private const int DocumentWork = 512;
 
-    private long _workLeft = bucket.Rules.Devices.IndexWorkMax * (1 + index.UnfinishedCount);
+    private long _workLeft = bucket.SyncRules.Sizes.IndexWorkMax * (1 + index.UnfinishedCount);
 
     /// <summary>Returns false if there is work left for the next request.</summary>
     public async Sliced<bool> TryFinish()
@@ -40,10 +39,10 @@ internal sealed class TagUpdate(BucketDraft bucket, TagIndex index)
 
     private async Sliced Walk()
     {
-        var keys = bucket.Drafts.Tags.KeysOfType(bucket.Key);
+        var keys = bucket.Tags.KeysOfType(bucket.Key);
         while (_workLeft > 0 && !keys.IsComplete)
         {
-            var visitedCount = keys.WalkOn(bucket.Drafts.DurableKeys);
+            var visitedCount = keys.WalkOn(bucket.Drafts.Durable.Keys);
             await Spend(visitedCount * Slicer.LookupBytes);
         }
 
@@ -75,6 +74,6 @@ internal sealed class TagUpdate(BucketDraft bucket, TagIndex index)
 
     private void FollowDraft()
     {
-        if (bucket.Rules.TagsFollowDrafts) index.Stale.Follow(bucket.Drafts.Current, bucket.Drafts.Deltas);
+        if (bucket.SyncRules.TagsFollowDrafts) index.Stale.Follow(bucket.Drafts.Current, bucket.Drafts.Deltas);
     }
 }

@@ -1,7 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Devices;
@@ -55,11 +54,11 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
         var bytesBefore = keys.ToDictionary(key => key, drafts.BytesOf);
         var countBefore = keys.Count(drafts.HasValue);
 
-        var batch = new Operation.AtomicBatch(DataType.Document, change.Steps);
+        var batch = new AtomicBatch(DataType.Document, change.Steps);
         var error = await BatchRunner.ApplyAll(bucket, batch, replies: null);
         var addedCount = keys.Count(drafts.HasValue) - countBefore;
         var refusal = error is not null ? ChangeRefusal.Of(error, change.Steps)
-            : addedCount > 0 && _documentCount + addedCount > bucket.Rules.Devices.DocumentsMax ? BucketFull
+            : addedCount > 0 && _documentCount + addedCount > bucket.SyncRules.Sizes.DocumentsMax ? BucketFull
             : batch.Grows && keys.Any(key => drafts.BytesOf(key) > Math.Max(ItemBytesMax, bytesBefore[key])) ? TooLarge
             : null;
         if (refusal is null)

@@ -34,7 +34,8 @@ public sealed record IndexList(ImmutableArray<string> Names)
             if (Names.Count(other => other == name) > 1) return $"has '{name}' twice";
             if (name == Keys) continue;
             if (!IsPointer(name)) return $"must be JSON pointers such as '/customer', or '{Keys}', but one is '{name}'";
-            if (type != DataType.Document) return $"can name members only in the data type document. Others can have '{Keys}'";
+            if (ItemLayout.Of(type) is not IHasMembers)
+                return $"can name members only in the data type document. Others can have '{Keys}'";
         }
 
         return null;

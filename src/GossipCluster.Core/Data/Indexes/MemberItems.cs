@@ -1,35 +1,23 @@
 using System.Text.Json;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Indexes;
 
-/// <summary>Finds in the items of a document the values under which one member is indexed.</summary>
+/// <summary>A data type whose values have members that can be indexed.</summary>
+internal interface IHasMembers
+{
+    MemberItems ItemsOf(IndexedMember member, ReplicaTable table, IndexRules rules);
+}
+
+/// <summary>Finds in the items of a key the values under which one member is indexed.</summary>
 /// <remarks>The result does not depend on the time. So the entries that an index must remove follow from the old items.</remarks>
-internal sealed class MemberItems(IndexedMember member, ReplicaTable table, IndexRules rules)
+internal abstract class MemberItems
 {
     /// <summary>More values become <see cref="IndexValue.LongArray"/>. That limits the time and memory of one write.</summary>
     public const int ValuesMax = 4096;
 
-    private readonly byte[] _plainPlace = PlaceOf(member, canExpire: false);
-    private readonly byte[] _timedPlace = PlaceOf(member, canExpire: true);
-
-    /// <summary>The JSON of all versions and appends, hidden or not. If the member has increments, that of its sums instead.</summary>
-    public List<ReadOnlyMemory<byte>> TextsOf(ItemTree tree, out bool hasIncrements)
-    {
-        var place = PlaceIn(tree);
-        List<ReadOnlyMemory<byte>> texts = [];
-        hasIncrements = false;
-        foreach (ref readonly var item in tree.Below(place))
-        {
-            var below = item.Path[place.Length..];
-            hasIncrements = below is [ItemPath.Field, (byte)DataType.Counter, ..];
-            if (below[0] >= ItemPath.Field || texts.Count > ValuesMax) break;
-            if (rules.Indexes(item, tree) && MemberVersion.Of(item).Text is { IsEmpty: false } text) texts.Add(text);
-        }
-
-        return hasIncrements ? SumsOf(tree, place) : texts;
-    }
+    /// <summary>The JSON of all values that the member has or may get without a further write.</summary>
+    public abstract List<ReadOnlyMemory<byte>> TextsOf(ItemTree tree, out bool hasIncrements);
 
     /// <summary>The <see cref="IndexValue"/>s in such texts. They may repeat.</summary>
     public static List<byte[]> ValuesIn(List<ReadOnlyMemory<byte>> texts)
@@ -39,20 +27,6 @@ internal sealed class MemberItems(IndexedMember member, ReplicaTable table, Inde
         List<byte[]> values = [];
         foreach (var text in texts) Add(text.Span, values);
         return values.Count > ValuesMax ? [IndexValue.LongArray] : values;
-    }
-
-    /// <summary>What this replica shows, and what it will show each time that some of the member's items have expired.</summary>
-    private List<ReadOnlyMemory<byte>> SumsOf(ItemTree tree, byte[] place)
-    {
-        List<ReadOnlyMemory<byte>> texts = [];
-        for (var now = 0L; now < Lifespan.Never;)
-        {
-            var walk = new SumWalk(tree, table, KeyNotes.Of(tree, table, now), place);
-            if (walk.Read() is { IsEmpty: false } text) texts.Add(text);
-            now = Math.Max(now + 1, walk.ValidUntil);
-        }
-
-        return texts;
     }
 
     private static void Add(ReadOnlySpan<byte> text, List<byte[]> values)
@@ -66,15 +40,5 @@ internal sealed class MemberItems(IndexedMember member, ReplicaTable table, Inde
         {
             // A damaged item has no entry until an audit repairs it. It must not stop the commit of its replica.
         }
-    }
-
-    private byte[] PlaceIn(ItemTree tree) => !tree.IsEmpty && ItemPath.IsTimed(tree.RootByte) ? _timedPlace : _plainPlace;
-
-    private static byte[] PlaceOf(IndexedMember member, bool canExpire)
-    {
-        var path = new ItemPath.Builder();
-        path.Start(ItemPath.RootOf(DataType.Document, canExpire));
-        foreach (var name in member.Names) path.EnterField(DocumentPath.Member(name));
-        return path.Bytes.ToArray();
     }
 }

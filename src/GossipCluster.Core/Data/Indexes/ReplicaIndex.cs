@@ -16,7 +16,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
     private const int StepEntriesMax = 8192;
 
     private readonly byte[] _type = Encoding.UTF8.GetBytes(definition.Type);
-    private readonly MemberItems? _member = definition.IsOfKeys ? null : new(new IndexedMember(definition.Name), table, rules);
+    private MemberItems? _member;
     private ulong _builtUpTo;
     private int _sumCount;
     private int _longArrayCount;
@@ -69,7 +69,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
     public void Update(Key key, ItemTree before, ItemTree after)
     {
-        if (_member is not null) UpdateMember(_member, key, before, after);
+        if (!definition.IsOfKeys) UpdateMember(key, before, after);
         else if (MayExist(before) != MayExist(after)) Change(key, IndexValue.OfKeys, isAdded: MayExist(after));
     }
 
@@ -91,8 +91,14 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         return range.Contains(entry.AsSpan(prefix.Length)) ? entry[prefix.Length..] : null;
     }
 
-    private void UpdateMember(MemberItems member, Key key, ItemTree before, ItemTree after)
+    private void UpdateMember(Key key, ItemTree before, ItemTree after)
     {
+        // All keys of a bucket type have one data type, which the first key shows.
+        if (_member is null && !after.IsEmpty && ItemLayout.Of(after.Type) is IHasMembers type)
+            _member = type.ItemsOf(new IndexedMember(definition.Name), table, rules);
+
+        if (_member is not { } member) return;
+
         var old = member.TextsOf(before, out var hadSum);
         var current = member.TextsOf(after, out var hasSum);
         _sumCount += (hasSum ? 1 : 0) - (hadSum ? 1 : 0);

@@ -52,19 +52,17 @@ internal static class ItemPath
         }
 
         var reader = new WireReader(path);
-        var type = TypeOf(reader.ReadByte());
-
-        // The deepest member of a document can still have a counter.
-        var depthMax = OperationLimits.DepthMax + (type == DataType.Document ? 1 : 0);
+        var layout = ItemLayout.Of(TypeOf(reader.ReadByte()));
+        var depthMax = layout.DepthMax;
         for (var depth = 0; depth <= depthMax; depth++)
         {
             var node = reader.ReadByte();
             if (reader.Failed) return false;
-            if (node != Field) return HasEnd(type, node, reader.Remaining, depth) && type.CanHave(node, payload);
-            var below = reader.ReadByte();
+            if (node != Field) return HasEnd(layout, node, reader.Remaining, depth) && layout.CanHave(node, payload);
+            var below = ItemLayout.Of((DataType)reader.ReadByte());
             reader.ReadPrefixed(OperationLimits.FieldNameBytesMax);
-            if (reader.Failed || !IsType(below) || !CanContain(type, (DataType)below)) return false;
-            type = (DataType)below;
+            if (reader.Failed || !layout.CanContain(below)) return false;
+            layout = below;
         }
 
         return false;
@@ -127,14 +125,9 @@ internal static class ItemPath
     public static bool IsPlaceOfShares(ReadOnlySpan<byte> path) =>
         (path[LastNodeOf(path, out var type)], type) is (Value, DataType.Counter) or (Element, DataType.SortedSet);
 
-    private static bool CanContain(DataType type, DataType field) =>
-        (type, field) is (DataType.Map, not (DataType.Limit or DataType.Document))
-            or (DataType.Document, DataType.Document or DataType.Counter);
-
-    private static bool HasEnd(DataType type, byte node, int remaining, int depth) => node switch
+    private static bool HasEnd(ItemLayout layout, byte node, int remaining, int depth) => node switch
     {
-        Element when type == DataType.Document => remaining == DocumentPath.PositionBytes,
-        Element => type != DataType.List || remaining == PositionBytes,
+        Element => layout.ElementBytes is not { } bytes || remaining == bytes,
         Write => remaining == WriteId.ByteCount,
         Removed or Unseen => depth == 0,
         Life or Cover or Alias => depth == 0 && remaining == 0,

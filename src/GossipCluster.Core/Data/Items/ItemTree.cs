@@ -23,8 +23,8 @@ internal readonly struct ItemTree
     /// <summary>A leaf is split when it exceeds this many bytes. A single item may be larger and then has its own leaf.</summary>
     public const int LeafBytesMax = 768;
 
-    /// <summary>A document up to this size is one leaf. A branch and its leaves would add a fifth to a typical one.</summary>
-    public const int DocumentLeafBytesMax = 2048;
+    /// <summary>The largest <see cref="PackedLeaf"/>. A branch and its leaves would add a fifth to a key of this size.</summary>
+    public const int PackedLeafBytesMax = 2048;
 
     /// <summary>A branch is split when it has more children than this.</summary>
     public const int FanOutMax = 32;
@@ -166,11 +166,11 @@ internal readonly struct ItemTree
     /// <summary>True if both are the same tree in memory, or equal single leaves. If false, the items may still be the same.</summary>
     /// <remarks>Each read of a packed key makes a new leaf.</remarks>
     public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root)
-        || (_root is byte[] { Length: <= DocumentLeafBytesMax } leaf && other._root is byte[] bytes && leaf.AsSpan().SequenceEqual(bytes));
+        || (_root is byte[] { Length: <= PackedLeafBytesMax } leaf && other._root is byte[] bytes && leaf.AsSpan().SequenceEqual(bytes));
 
     /// <summary>Up to which size the key of an item is one leaf.</summary>
     public static int OnlyLeafBytesMax(ReadOnlySpan<byte> path) =>
-        !path.IsEmpty && DocumentPath.IsInDocument(path) ? DocumentLeafBytesMax : LeafBytesMax;
+        !path.IsEmpty && ItemLayout.OfKey(path).IsPacked ? PackedLeafBytesMax : LeafBytesMax;
 
     internal static int BytesOf(object? node) => node switch
     {

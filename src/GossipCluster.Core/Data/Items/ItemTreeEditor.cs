@@ -39,8 +39,8 @@ internal sealed class ItemTreeEditor
 
         var root = top.Count == 0 ? null : top[0].Item;
         while (root is ItemTree.Branch { Children.Length: 1 } single) root = single.Children[0];
-        var isDocument = onlyLeafBytesMax > ItemTree.LeafBytesMax;
-        if (isDocument && root is ItemTree.Branch shrunk && shrunk.Bytes <= onlyLeafBytesMax) root = AsOneLeaf(new ItemTree(shrunk));
+        var isPacked = onlyLeafBytesMax > ItemTree.LeafBytesMax;
+        if (isPacked && root is ItemTree.Branch shrunk && shrunk.Bytes <= onlyLeafBytesMax) root = AsOneLeaf(new ItemTree(shrunk));
         return new ItemTree(root);
     }
 

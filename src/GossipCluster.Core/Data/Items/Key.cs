@@ -64,11 +64,8 @@ public readonly struct Key : IEquatable<Key>
     /// <summary>True for what the store keeps in an atomic bucket for itself. Clients never see such a key.</summary>
     internal bool IsHidden => IsHiddenName(AfterBucket);
 
-    /// <summary>True in the two bucket types that hold the databases of Redis clients.</summary>
-    internal bool IsOfRedis => TypeBytes.SequenceEqual("redis"u8) || TypeBytes.SequenceEqual("redis-atomic"u8);
-
-    /// <summary>The key from <see cref="OfAtomicBucket"/>; null if no device can have a copy of this key.</summary>
-    internal Key? SharedBucket => IsAtomic && !IsHidden && !IsOfRedis ? HiddenSibling([]) : null;
+    /// <summary>The key from <see cref="OfAtomicBucket"/>; null for a hidden key, and outside atomic buckets.</summary>
+    internal Key? AtomicBucket => IsAtomic && !IsHidden ? HiddenSibling([]) : null;
 
     /// <summary>The key within its bucket, in UTF-8.</summary>
     internal ReadOnlySpan<byte> NameBytes => AfterBucket.TrimStart(AtomicMark);

@@ -11,7 +11,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     private const int ChangedPart = 8;
     private const int ChangesMin = 16;
 
-    // Some of these are in the form of PackedDocument.
+    // Some of these are in the form of PackedLeaf.
     private readonly Dictionary<Key, ItemTree> _loose;
     private readonly KeyPage _page;
     private readonly PackedEnds? _ends;
@@ -70,7 +70,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
     /// <summary>The items of a key; empty if the bucket does not have it.</summary>
     public ItemTree this[Key key] =>
-        _loose.TryGetValue(key, out var tree) ? PackedDocument.Unpack(tree)
+        _loose.TryGetValue(key, out var tree) ? PackedLeaf.Unpack(tree)
         : PlaceOf(key) is >= 0 and var place ? _page.TreeAt(place)
         : default;
 
@@ -84,7 +84,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>The memory that a key takes; null if it is not packed.</summary>
     public int? PackedBytesOf(Key key) =>
         PlaceOf(key) is >= 0 and var place ? _page.EntryAt(place).Length + IndexBytes
-        : _loose.TryGetValue(key, out var kept) && PackedDocument.Is(kept) ? (int)KeyTable.BytesOf(key, kept)
+        : _loose.TryGetValue(key, out var kept) && PackedLeaf.Is(kept) ? (int)KeyTable.BytesOf(key, kept)
         : null;
 
     /// <summary>Where the end of a key is kept; null if that is the queue.</summary>
@@ -94,7 +94,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>Sets the items of a key, and returns the size of those that it had.</summary>
     public int Put(Key key, ItemTree tree, ExpiryQueue expiring)
     {
-        tree = PackedDocument.Pack(tree);
+        tree = PackedLeaf.Pack(tree);
         ItemTree before;
         if (tree.IsEmpty)
         {
@@ -108,7 +108,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         }
 
         LooseBytes += KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, before);
-        return before.IsEmpty ? Vacate(key, expiring) : PackedDocument.ItemBytesOf(before);
+        return before.IsEmpty ? Vacate(key, expiring) : PackedLeaf.ItemBytesOf(before);
     }
 
     public KeyBucket Copy() => CopyWith(_ends);
@@ -138,7 +138,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>Reports each key, without an allocation.</summary>
     public void Measure(IKeySizes sizes)
     {
-        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), PackedDocument.ItemBytesOf(tree));
+        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), PackedLeaf.ItemBytesOf(tree));
 
         Span<byte> room = stackalloc byte[Key.FlatBytesMax];
         for (var place = 0; place < _page.Count; place++)
@@ -154,7 +154,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         foreach (var entry in _loose)
         {
             if (skipped > 0) skipped--;
-            else yield return KeyValuePair.Create(entry.Key, PackedDocument.Unpack(entry.Value));
+            else yield return KeyValuePair.Create(entry.Key, PackedLeaf.Unpack(entry.Value));
         }
 
         for (var place = 0; place < _page.Count; place++)
@@ -170,7 +170,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) =>
-        entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax } && !PackedDocument.Is(entry.Value);
+        entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax } && !PackedLeaf.Is(entry.Value);
 
     private static int EntryBytesMax(KeyValuePair<Key, ItemTree> entry) =>
         entry.Key.Flat.Length + entry.Value.ByteCount + KeyPageBuilder.EntryOverheadMax;

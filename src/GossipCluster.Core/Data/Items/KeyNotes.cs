@@ -23,7 +23,6 @@ internal sealed class KeyNotes
     private readonly long _now;
     private readonly long _deletedAt;
     private readonly List<Unseen>? _unseen;
-    private readonly DocumentNotes? _document;
 
     // Nearly every key has one record of when it exists, which needs no list.
     private readonly Lifespan _onlyLife;
@@ -47,13 +46,16 @@ internal sealed class KeyNotes
         }
 
         HasRemoves = tree.Below([root, ItemPath.Removed]).MoveNext();
-        if (ItemPath.TypeOf(root) == DataType.Document) _document = new DocumentNotes(tree, root, this);
+        OfType = ItemLayout.Of(ItemPath.TypeOf(root)).ReadOwnNotes(tree, root, this);
         if (_lives is not null) Join(_lives);
         if (hasCover) Covers = new Covers(tree.At([root, ItemPath.Cover]), table, this);
     }
 
     /// <summary>True if the key has a note with ids, or a <see cref="ResetNote"/>.</summary>
     public bool HasRemoves { get; }
+
+    /// <summary>Null unless the data type has notes of its own.</summary>
+    public OwnNotes? OfType { get; }
 
     /// <summary>The times of items that have none themselves, or a wrong one; null if the key has no cover.</summary>
     public Covers? Covers { get; }
@@ -124,14 +126,14 @@ internal sealed class KeyNotes
     public long NextEndOf(in ItemView item)
     {
         var own = EndOf(item);
-        return own > _now || _document is null ? own : _document.NextEndAbove(item);
+        return own > _now || OfType is null ? own : OfType.NextEndOf(item);
     }
 
     /// <summary>True if the item has expired.</summary>
     public bool HasExpired(in ItemView item)
     {
         var hasEnded = item.HasLifespan ? EndOf(item) <= _now : Covers is { } covers && Contains(covers.Expired, item);
-        return hasEnded && _document?.HasLivingOwner(item) != true;
+        return hasEnded && OfType?.KeepAlive(item) != true;
     }
 
     /// <summary>True if an item does not count: it has expired, it was removed before it arrived, or the same write was removed elsewhere.</summary>
@@ -140,7 +142,7 @@ internal sealed class KeyNotes
     /// <summary>True if a note about a remove names the item.</summary>
     public bool IsRemoved(in ItemView item)
     {
-        if (_document is not null && DocumentPath.IsVersion(item.Path)) return _document.IsRemoved(item);
+        if (OfType?.Govern(item.Path) == true) return OfType.IsRemoved(item);
 
         var id = WriteId.Of(item.Path, item.Payload);
         if (HasId(item.Path, id) || IsReset(item)) return true;

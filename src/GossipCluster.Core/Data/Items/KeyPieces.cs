@@ -12,9 +12,8 @@ internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)
     /// <remarks>Such pieces overlap, so no replica can store them.</remarks>
     public bool AreReadable { get; init; }
 
-    /// <summary>A part of a document cannot be read without the markers above it.</summary>
     public bool Divides(ItemTree tree) =>
-        tree.ByteCount > KeyBytesMax && tree.Root is ItemTree.Branch && !(AreReadable && tree.Type == DataType.Document);
+        tree.ByteCount > KeyBytesMax && tree.Root is ItemTree.Branch && !(AreReadable && ItemLayout.Of(tree.Type).PartsNeedEachOther);
 
     public int CountOf(ItemTree tree) => Divides(tree) ? (int)((tree.ByteCount + PieceBytes - 1) / PieceBytes) : 1;
 
@@ -49,8 +48,7 @@ internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)
         first.MoveNext();
         var path = first.Current.Path;
         var lastNode = ItemPath.LastNodeOf(path, out var type);
-        var hasParts = type is DataType.List or DataType.Set or DataType.GSet or DataType.SortedSet or DataType.Map or DataType.Document;
-        return hasParts || !ItemPath.IsOfValue(path) ? path.ToArray() : path[..lastNode].ToArray();
+        return ItemLayout.Of(type).HasParts || !ItemPath.IsOfValue(path) ? path.ToArray() : path[..lastNode].ToArray();
     }
 
     private static void AddReadable(List<ItemView> items, ItemTree tree, byte[] from, byte[]? to)

@@ -31,6 +31,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
 
     private KeyBucket[] _directory = [new KeyBucket()];
     private int _changedCount;
+    private ulong _typeBits;
     private uint _loadedHash;
 
     public int Count { get; private set; }
@@ -41,8 +42,8 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>The sum of <see cref="BytesOf(Key, ItemTree)"/>. Unlike <see cref="Bytes"/>, it is never less than a snapshot.</summary>
     public long UnpackedBytes { get; private set; }
 
-    /// <summary>True once the table has had a limit.</summary>
-    public bool HasHadLimits { get; private set; }
+    /// <summary>False if no key has this type. It stays true after the last one is deleted.</summary>
+    public bool HasHad(DataType type) => (_typeBits >> (int)type & 1) != 0;
 
     /// <summary>The keys by the earliest time at which they may end. It may have staged keys that are not in the table yet.</summary>
     public ExpiryQueue Expiring { get; } = new();
@@ -202,7 +203,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         Add(bucket);
         UnpackedBytes += BytesOf(key, tree) - BytesOf(key, bytesBefore);
         Count += (tree.IsEmpty ? 0 : 1) - (bytesBefore == 0 ? 0 : 1);
-        if (bytesBefore == 0 && !tree.IsEmpty) HasHadLimits |= tree.Type == DataType.Limit;
+        if (bytesBefore == 0 && !tree.IsEmpty) _typeBits |= 1UL << (int)tree.Type;
         return bucket;
     }
 

@@ -37,9 +37,9 @@ public sealed record OperationLimits
     /// <value>Bytes. Default: 64 MiB. A read returns the whole value.</value>
     public int KeyBytesMax { get; init; } = 64 << 20;
 
-    /// <summary>The same for keys of Redis clients, whose commands read and write parts of a key.</summary>
+    /// <summary>The same for keys whose clients read and write only parts: see <see cref="Catalog.MayBeHuge"/>.</summary>
     /// <value>Bytes. Default: 1 GiB, a million jobs of 1,000 bytes. It must stay below 2 GiB, because sizes have 32 bits.</value>
-    public int RedisKeyBytesMax { get; init; } = 1 << 30;
+    public int HugeKeyBytesMax { get; init; } = 1 << 30;
 
     /// <summary>The largest key that is sent or read in one piece: a full key and one more operation.</summary>
     public long WholeKeyBytesMax => (long)KeyBytesMax + OperationBytesMax;
@@ -48,16 +48,17 @@ public sealed record OperationLimits
     /// <value>Default: 250,000, about 6 MB: seven hours of ten increments a second.</value>
     public int IncrementIdsMax { get; init; } = 250_000;
 
-    /// <summary>The longest scalar or array in a document. Concurrent appends can exceed it, so a replacement takes more.</summary>
-    internal int MemberBytesMax => IsForReplacement ? OperationBytesMax : RegisterBytesMax;
-
-    private bool IsForReplacement { get; init; }
+    /// <summary>True for the result of <see cref="ForReplacement"/>.</summary>
+    internal bool IsForReplacement { get; private init; }
 
     /// <summary>The limits of an <see cref="Operation.Replace"/>, which carries a whole value: a full key and one operation.</summary>
     /// <remarks>Only bytes are limited. Its delta has the same limit, because it must fit into one message between nodes.</remarks>
     public OperationLimits ForReplacement() =>
         this with { OperationItemsMax = int.MaxValue, OperationBytesMax = KeyBytesMax + OperationBytesMax, IsForReplacement = true };
 
-    /// <summary>True if a key is beyond <see cref="WholeKeyBytesMax"/>. Only keys of Redis clients grow so far.</summary>
+    /// <summary>True if a key is beyond <see cref="WholeKeyBytesMax"/>.</summary>
     internal bool IsHuge(ItemTree tree) => tree.ByteCount > WholeKeyBytesMax && tree.Type == DataType.Map;
+
+    /// <summary>The size beyond which a key takes only removes.</summary>
+    internal int BytesMaxOf(Key key, DataType type) => Catalog.MayBeHuge(key, type) ? HugeKeyBytesMax : KeyBytesMax;
 }

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.Diagnostics;
 using System.IO.Hashing;
 using GossipCluster.Core.Wire;
 
@@ -68,14 +67,6 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
         var node = ItemPath.LastNodeOf(path, out var type);
         if (path[node] == ItemPath.Write) return path[(node + 1)..];
         if (path[node] is ItemPath.Removed or ItemPath.Unseen or ItemPath.Life or ItemPath.Cover or ItemPath.Alias) return default;
-        return type switch
-        {
-            DataType.Set or DataType.GSet or DataType.Flag or DataType.Map => payload,
-            DataType.List or DataType.SortedSet when path[node] == ItemPath.Presence => payload,
-            DataType.Register or DataType.List or DataType.SortedSet or DataType.Document =>
-                payload[0] == 0 ? payload.Slice(1, ByteCount) : default,
-            DataType.Counter or DataType.Hll or DataType.Limit => default,
-            _ => throw new UnreachableException($"No ids for type {type}."),
-        };
+        return ItemLayout.Of(type).IdIn(path[node], payload);
     }
 }

@@ -1,17 +1,13 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Redis;
 
-/// <summary>The replies to commands, or why none of them counts.</summary>
-/// <param name="Replies">Only the first commands of a pipeline may have run. The caller then sends the others again.</param>
-/// <param name="Error">Why a transaction cannot run as a whole. The content of the delta is then void.</param>
-internal readonly record struct CommandResult(IReadOnlyList<RedisReply>? Replies, OperationError? Error);
-
 /// <summary>Runs the Redis commands of one replica, in order. One that fails does not stop the others, as in Redis.</summary>
 internal sealed class CommandRunner(
-    ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts = null)
+    ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts) : IWorkspace
 {
     // Other keys of the partition wait while commands run. See KeyDraft.Work.
     public const long PipelineWorkMax = 1 << 20;
@@ -29,9 +25,12 @@ internal sealed class CommandRunner(
     /// <summary>The <see cref="KeyDraft.Work"/> of the commands that have ended last.</summary>
     public long LastWork { get; private set; }
 
+    public static CommandRunner Of(LocalWrites writes) => writes.Workspace(static (durable, delta, stager) =>
+        new CommandRunner(durable.Table, delta, stager, durable.Options.Limits, durable.Options.Features.Find<IScriptEngine>()));
+
     /// <summary>Runs commands on the staged items of a key, and leaves their effect in the delta builder. One call at a time.</summary>
-    public Sliced<CommandResult> Stage(
-        Key key, ItemTree tree, Operation.RunCommands run, in WriteContext context, DotSource self, Slicer slicer)
+    public Sliced<StageResult> Stage(
+        Key key, ItemTree tree, RunCommands run, in WriteContext context, DotSource self, Slicer slicer)
     {
         (_start, _self) = (tree, self);
         _steps.Start(key, tree, self, slicer);
@@ -39,7 +38,7 @@ internal sealed class CommandRunner(
     }
 
     /// <summary>Runs commands that only read. Others fail. While it is paused, the replica may do anything, also other reads.</summary>
-    public Sliced<CommandResult> Read(Key key, ItemTree tree, Operation.RunCommands run, in WriteContext context, Slicer slicer) =>
+    public Sliced<StageResult> Read(Key key, ItemTree tree, RunCommands run, in WriteContext context, Slicer slicer) =>
         Run(TakeDraft().Start(key, tree, steps: null, context, run, slicer), run);
 
     /// <inheritdoc cref="OperationSequence.Release"/>
@@ -64,7 +63,7 @@ internal sealed class CommandRunner(
         return draft ?? new KeyDraft(table, _indexes) { Scripts = scripts };
     }
 
-    private async Sliced<CommandResult> Run(KeyDraft key, Operation.RunCommands run, (int Place, RedisReply Reply)? aborted = null)
+    private async Sliced<StageResult> Run(KeyDraft key, RunCommands run, (int Place, RedisReply Reply)? aborted = null)
     {
         var first = run.Room > 0 ? 1 : 0;
         var (replies, count) = (new RedisReply[first + run.Commands.Count], 0);
@@ -108,16 +107,17 @@ internal sealed class CommandRunner(
         if (error is null && key.IsStaged) await _steps.End();
         LastWork = key.Work;
         _idle = key.Release();
-        return new CommandResult(error is not null ? null : count == replies.Length ? replies : replies[..count], error);
+        if (error is not null) return new StageResult { Error = error };
+        return new StageResult { Result = new RedisReplies(count == replies.Length ? replies : replies[..count]) };
     }
 
     /// <summary>Discards what a script has changed. A transaction is refused; a pipeline runs again, and ends at the script.</summary>
-    private Sliced<CommandResult> Undo(KeyDraft key, Operation.RunCommands run, int place, ScriptAbortedException stop)
+    private Sliced<StageResult> Undo(KeyDraft key, RunCommands run, int place, ScriptAbortedException stop)
     {
         if (run.IsAtomic)
         {
             _idle = key.Release();
-            return new CommandResult(null, stop.OfTransaction);
+            return new StageResult { Error = stop.OfTransaction };
         }
 
         if (key.IsStaged) _steps.Start(key.Key, _start, _self, key.Slicer);
@@ -137,7 +137,7 @@ internal sealed class CommandRunner(
     private static OperationError? RefuseTransaction(KeyDraft key, ReadOnlySpan<RedisReply> replies, bool isWhole)
     {
         if (key.IsIncomplete) return new OperationError(OperationProblem.NeedsState, KeyDraft.Unreachable, DataType.Map);
-        if (replies is [.., RedisReply.RoomNeeded last]) return ReplyRoom.RefusalFor(last.Bytes);
+        if (replies is [.., RedisReply.RoomNeeded last]) return OperationError.NeedsRoom(last.Bytes);
         return isWhole ? null : OperationError.TooLarge(
             $"The transaction reads or writes more than {KeyCommand.ReplyBytesMax} bytes. Nothing was changed.", DataType.Map);
     }

@@ -43,7 +43,7 @@ public sealed class ScriptAbortedException(string message) : Exception(message)
 
     /// <summary>The refusal of a transaction that has the command.</summary>
     internal OperationError OfTransaction => Reply is RedisReply.RoomNeeded needed
-        ? ReplyRoom.RefusalFor(needed.Bytes)
+        ? OperationError.NeedsRoom(needed.Bytes)
         : OperationError.TooLarge(Message.Replace("ERR ", string.Empty, StringComparison.Ordinal), DataType.Map);
 
     /// <summary>The script has used too much of something.</summary>

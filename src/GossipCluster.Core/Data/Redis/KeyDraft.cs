@@ -71,7 +71,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
 
     /// <summary>Begins a request. Without <paramref name="steps"/>, the key can only be read.</summary>
     public KeyDraft Start(
-        Key key, ItemTree tree, OperationSequence? steps, in WriteContext context, Operation.RunCommands run, Slicer slicer)
+        Key key, ItemTree tree, OperationSequence? steps, in WriteContext context, RunCommands run, Slicer slicer)
     {
         (_key, _steps, _time, _isWhole, Slicer) = (key, steps, context.Now, context.MayRemove, slicer);
         _isAtomic = key.IsAtomic;
@@ -83,7 +83,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     }
 
     /// <summary>Goes back to the beginning of the request.</summary>
-    public KeyDraft Restart(ItemTree tree, Operation.RunCommands run)
+    public KeyDraft Restart(ItemTree tree, RunCommands run)
     {
         (Work, Room, IsIncomplete, _random) = (0, run.Room > 0 ? run.Room : long.MaxValue, false, run.Seed);
         _view = new KeyView(tree, table, Now) { MayBeStream = _isAtomic };

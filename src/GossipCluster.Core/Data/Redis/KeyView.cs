@@ -199,7 +199,7 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
         foreach (ref readonly var item in items)
         {
             if (!Counts(item) || (type != DataType.Register && !IsContent(item))) continue;
-            value ??= DataTypes.NewValue(type);
+            value ??= TypeDefinition.Of(type).NewValue();
             value.Take(item.Path[fieldLength..], item, table, Notes);
         }
 

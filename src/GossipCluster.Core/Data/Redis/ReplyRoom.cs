@@ -1,18 +1,17 @@
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>Lets a node reserve memory for large replies before they are sent to it.</summary>
 /// <remarks>
-/// A command that needs more than the <see cref="Operation.RunCommands.Room"/> changes nothing, and ends the request with
+/// A command that needs more than the <see cref="RunCommands.Room"/> changes nothing, and ends the request with
 /// <see cref="RedisReply.RoomNeeded"/>. A transaction is then refused as a whole. Between nodes the room is a command.
 /// </remarks>
 internal static class ReplyRoom
 {
-    internal const string Name = Operation.RunCommands.RoomCommand;
+    internal const string Name = RunCommands.RoomCommand;
 
-    private const string Sentence = "The reply needs more room. Nothing was changed.";
+    private const string Sentence = OperationError.NeedsRoomSentence;
 
     internal static KeyCommand Command => new(Name, 3, KeyUse.Read, (key, args) =>
     {
@@ -35,7 +34,4 @@ internal static class ReplyRoom
 
     /// <summary>Takes back a command that has run, because its reply needs so many bytes.</summary>
     internal static ScriptAbortedException Exceeded(long bytes) => new(Sentence) { Reply = new RedisReply.RoomNeeded(bytes) };
-
-    /// <summary>The refusal of a transaction in which a reply needs so many bytes.</summary>
-    internal static OperationError RefusalFor(long bytes) => OperationError.TooLarge(Sentence, DataType.Map) with { RoomNeeded = bytes };
 }

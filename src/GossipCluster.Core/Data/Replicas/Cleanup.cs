@@ -59,7 +59,7 @@ internal sealed class Cleanup(
         queues.NoteSettled(settled.UpTo);
         if (AreQueuesAhead) return 0;
         var (now, count) = (time(), 0);
-        writes.Commands.ForgetIdle(now, pending.TreeOf);
+        writes.ForgetIdle(now);
         for (; count < keysMax && Expiring.TryTake(now, out var key); count++)
         {
             var tree = pending.TreeOf(key);
@@ -134,7 +134,7 @@ internal sealed class Cleanup(
     /// <summary>Frees what is kept for a key that had these items, without waiting for the time when it would have expired.</summary>
     public void NoteDeleted(Key key, ItemTree before)
     {
-        writes.Commands.Forget(key);
+        foreach (var workspace in writes.Workspaces.All) workspace.Forget(key);
         if (before.IsEmpty || !before.CanExpire || AreQueuesAhead || !pending.TreeOf(key).IsEmpty) return;
         Expiring.Remove(key);
         queues.Ended.Remove(key);
@@ -161,7 +161,7 @@ internal sealed class Cleanup(
     {
         var tree = writes.Start(key);
         if (tree.IsEmpty || Aliases.IsAllOf(tree)) return default;
-        var isUndamaged = deletes && tree.Type == DataType.Document ? DamageCheckOf(key, slicer) : null;
+        var isUndamaged = deletes && TypeDefinition.Of(tree.Type).Sweeper is not null ? DamageCheckOf(key, slicer) : null;
         var isOpen = await settled.Delete(tree, time(), isUndamaged, slicer) || (!deletes && !writes.IsDeltaEmpty);
         if (isOpen) queues.AddWithNotes(key);
         else if (writes.IsDeltaEmpty && tree.CanExpire) durable.Keys.LookAgainAt(key, NextEndOf(tree, time()));

@@ -62,14 +62,14 @@ internal sealed class CleanupQueues
         }
 
         NoteKey(key, tree);
-        if (edits is [var first, ..] && DocumentPath.IsInDocument(first.Path.Span) && Orphans.AreLeftBy(edits, tree)) AddWithNotes(key);
+        if (edits is [var first, ..] && SweeperOf(first.Path.Span[0])?.AreLeftBy(edits, tree) == true) AddWithNotes(key);
     }
 
     /// <summary>Notes a slice of a key whose items are all new, apart from their ends.</summary>
     public void NoteSlice(Key key, ItemTree slice, ItemTree tree)
     {
         foreach (ref readonly var item in slice) NoteItem(key, item.Path, item.Payload, item.ByteCount);
-        if (slice.Type == DataType.Document && Orphans.AreIn(slice, tree)) AddWithNotes(key);
+        if (!slice.IsEmpty && SweeperOf(slice.RootByte)?.AreIn(slice, tree) == true) AddWithNotes(key);
     }
 
     /// <summary>Notes a new item, apart from its end.</summary>
@@ -99,4 +99,6 @@ internal sealed class CleanupQueues
         _notesToCheck.Clear();
         Ended.Clear();
     }
+
+    private static ISweeper? SweeperOf(byte root) => TypeDefinition.Of(ItemPath.TypeOf(root)).Sweeper;
 }

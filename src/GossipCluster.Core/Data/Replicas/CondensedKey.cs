@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <remarks>The result has the same value, but is no state of a replica. It must not be joined or stored.</remarks>
 internal sealed class CondensedKey : KeyWalk
 {
-    // A document with more notes about ids is condensed even if it has no run.
+    // A key with more own notes and receipts is condensed even if it has no run.
     private const int IdBytesMax = 16 << 10;
 
     // Null in the first pass, which only looks for a run.
@@ -27,7 +27,7 @@ internal sealed class CondensedKey : KeyWalk
         return await TryVisibleOf(tree, names, now, slicer) ?? await KeyScan.VisibleOf(tree, names, now, slicer);
     }
 
-    /// <summary>The same, but null if the key has neither a run nor the many receipts of a busy document.</summary>
+    /// <summary>The same, but null if the key has neither a run nor many <see cref="OwnNotes"/>.</summary>
     public static async Sliced<ItemTree?> TryVisibleOf(ItemTree tree, ReplicaTable table, long now, Slicer slicer)
     {
         if (!MayHaveRun(tree)) return null;
@@ -37,24 +37,24 @@ internal sealed class CondensedKey : KeyWalk
         var notes = KeyNotes.Of(tree, names, now);
         var search = new CondensedKey(tree, names, notes, editor: null);
         await search.Run(slicer);
-        var isDocument = tree.Type == DataType.Document;
-        if (!search._hasRun && !(isDocument && DocumentNotes.BytesOfIds(tree, tree.RootByte) > IdBytesMax)) return null;
+        var hasOwnNotes = ItemLayout.Of(tree.Type).HasOwnNotes;
+        if (!search._hasRun && !(hasOwnNotes && OwnNotes.BytesIn(tree, tree.RootByte) > IdBytesMax)) return null;
 
         var editor = new KeyEditor().Start(ItemTree.Empty, slicer);
         await new CondensedKey(tree, names, notes, editor).Run(slicer);
-        if (isDocument) AddExpiry(tree, editor);
+        if (hasOwnNotes) AddExpiry(tree, editor);
         return await KeyScan.VisibleOf(editor.Apply(), names, now, slicer);
     }
 
     protected override Slicer.Pause Visit(Slicer slicer, long bytes) => _editor?.Visit(bytes) ?? slicer.Visit(bytes);
 
-    /// <summary>The receipts of a document, and its notes about versions, are not visited.</summary>
+    /// <summary>The own notes of a type, and what follows them, are not visited.</summary>
     protected override bool EndsAt(ReadOnlySpan<byte> path) =>
-        DocumentPath.IsInDocument(path) && path is [_, ItemPath.Removed, >= ItemPath.Write, ..] or [_, > ItemPath.Removed, ..];
+        ItemLayout.OfKey(path).HasOwnNotes && path is [_, ItemPath.Removed, >= ItemPath.Write, ..] or [_, > ItemPath.Removed, ..];
 
     protected override void Take(in ItemView item)
     {
-        if (_editor is null || (DocumentPath.IsVersion(item.Path) && Notes?.IsRemoved(item) == true)) return;
+        if (_editor is null || (Notes?.OfType is { } own && own.Govern(item.Path) && own.IsRemoved(item))) return;
         _editor.Add(ItemEdit.Add(item));
     }
 
@@ -76,6 +76,5 @@ internal sealed class CondensedKey : KeyWalk
         foreach (ref readonly var record in tree.From([tree.RootByte, ItemPath.Life])) editor.Add(ItemEdit.Add(record));
     }
 
-    private static bool MayHaveRun(ItemTree tree) =>
-        tree is { Root: ItemTree.Branch, Type: DataType.Counter or DataType.Map or DataType.Document };
+    private static bool MayHaveRun(ItemTree tree) => tree.Root is ItemTree.Branch && TypeDefinition.Of(tree.Type).HasIncrements;
 }

@@ -45,21 +45,16 @@ internal sealed class Drafts
 
     public Savepoint Savepoint => new(_deltas.Count, _changes.Own.Next, _changes.Own.Void);
 
-    /// <inheritdoc cref="Redis.CommandRunner.LastWork"/>
-    public long LastWork => _writes.Commands.LastWork;
+    public FeatureList<IWorkspace> Workspaces => _writes.Workspaces;
 
     /// <inheritdoc cref="OperationStager.GuardBytes"/>
     public long GuardBytes => _writes.GuardBytes;
-
-    public Redis.IScriptEngine? Scripts => _replica.Options.Scripts;
 
     public ReplicaOptions Options => _replica.Options;
 
     public ReplicaTable Table => _replica.Table;
 
-    public KeyTable DurableKeys => _replica.Durable.Keys;
-
-    public TagIndexes Tags => _replica.Tags;
+    public DurableState Durable => _replica.Durable;
 
     /// <summary>Names the present draft. While the name stays the same, <see cref="Deltas"/> only grows.</summary>
     public (ReplicaId Proposer, long Number) Current => (_changes.Own.Id, _discardedCount);
@@ -159,7 +154,7 @@ internal sealed class Drafts
     /// <inheritdoc cref="ReplicaFeed.ValueStateOf"/>
     public async Sliced<Record> ValueStateOf(Key name, long now, Slicer slicer)
     {
-        var items = Placeholder.OrItems(_changes.TreeOf(HomeOf(name)), _replica.Durable, now);
+        var items = _replica.Durable.ForWholeRead(_changes.TreeOf(HomeOf(name)), now);
         var visible = await CondensedKey.VisibleOf(items, _replica.Table, now, slicer);
         return await KeyStates.ForReader(name, visible, Clock, _replica.Table, slicer);
     }
@@ -182,7 +177,7 @@ internal sealed class Drafts
     }
 
     /// <summary>Frees the indexes of keys that were not used for a long time.</summary>
-    public void ForgetIdle() => _writes.Commands.ForgetIdle(_replica.Now(), _treeOf);
+    public void ForgetIdle() => _writes.ForgetIdle(_replica.Now());
 
     private void Discard()
     {

@@ -1,6 +1,6 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -12,7 +12,6 @@ internal sealed class DurableState
     {
         Options = options;
         Log = new DeltaLog(Table, options.LogDeltaBytesMax, options.LogEntriesMax);
-        Tags = new TagIndexes(this);
     }
 
     public ReplicaOptions Options { get; }
@@ -36,38 +35,28 @@ internal sealed class DurableState
     /// <summary>It stays when the replica is emptied, because former voters pass on the lists that replaced them.</summary>
     public VoterState Voters { get; set; } = VoterState.None;
 
-    /// <summary>Derived from <see cref="Keys"/>, and only in memory.</summary>
-    public ReplicaIndex[] Indexes { get; set; } = [];
-
-    /// <inheritdoc cref="Indexes"/>
-    public TagIndexes Tags { get; }
+    public FeatureList<IDerivedData> Derived { get; set; } = new();
 
     /// <summary>The approximate memory that the indexes take.</summary>
     public long IndexBytes
     {
         get
         {
-            var bytes = Tags.Bytes;
-            foreach (var index in Indexes) bytes += index.Entries.Bytes;
+            var bytes = 0L;
+            foreach (var derived in Derived.All) bytes += derived.Bytes;
             return bytes;
         }
     }
 
     public ItemTree TreeOf(Key key) => Keys[key];
 
+    /// <inheritdoc cref="Placeholder.OrItems"/>
+    public ItemTree ForWholeRead(ItemTree tree, long now) => Placeholder.OrItems(tree, Options.Limits, Table, now);
+
     /// <summary>Sets the items of a key, and its entries in the indexes.</summary>
     public void Put(Key key, ItemTree tree)
     {
-        ItemTree? before = null;
-        foreach (var index in Indexes)
-        {
-            if (!index.Follows(key)) continue;
-
-            before ??= Keys[key];
-            index.Update(key, before.Value, tree);
-        }
-
-        Tags.NoteChange(key, hasItems: !tree.IsEmpty);
+        foreach (var derived in Derived.All) derived.NoteChange(key, tree);
         Keys.Put(key, tree);
     }
 
@@ -89,7 +78,6 @@ internal sealed class DurableState
         (Keys, HashTree) = (new KeyTable(), new MerkleTree());
         Clock.Clear();
         Log.Clear();
-        Tags.Clear();
-        foreach (var index in Indexes) index.Reset();
+        foreach (var derived in Derived.All) derived.Clear();
     }
 }

@@ -46,7 +46,7 @@ public readonly struct KeySnapshot
 
     private KeyScan? CompletedScan { get; init; }
 
-    private ItemTree Shown => _replica.Options.Limits.IsHuge(_tree) ? Placeholder.OrItems(_tree, _replica.Durable, _replica.Now()) : _tree;
+    private ItemTree Shown => _replica.Options.Limits.IsHuge(_tree) ? _replica.Durable.ForWholeRead(_tree, _replica.Now()) : _tree;
 
     /// <summary>Returns work that computes the digest, and the value if wanted. Its result is this state with both.</summary>
     /// <remarks>Call this at the moment of the snapshot, because it reads the present names of dots. The work may run later.</remarks>

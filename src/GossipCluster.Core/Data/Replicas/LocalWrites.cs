@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
@@ -24,10 +23,12 @@ internal sealed class LocalWrites
         (_durable, _pending, _join, _delta) = (durable, pending, join, delta);
         _stager = new OperationStager(durable.Table, delta, settled, pending.Clock, durable.Log.Stable, durable.Options.ShareRules);
         _stager.Ids.Limits = durable.Options.Limits;
-        Commands = new CommandRunner(durable.Table, delta, _stager, durable.Options.Limits, durable.Options.Scripts);
     }
 
-    public CommandRunner Commands { get; }
+    public FeatureList<IWorkspace> Workspaces { get; private set; } = new();
+
+    /// <summary>The dots that the next delta gets.</summary>
+    public DotSource Dots => _pending.Own.Source;
 
     /// <inheritdoc cref="OperationStager.GuardBytes"/>
     public long GuardBytes => _stager.GuardBytes;
@@ -42,11 +43,11 @@ internal sealed class LocalWrites
         var tree = Start(key, operation.WithoutConditions() is Operation.Replace ? ReplacementBytesMax : int.MaxValue);
         var own = _pending.Own;
         var invalid = context.IsValidated ? null : OperationValidator.Check(type, operation, _durable.Options.Limits);
-        if ((invalid ?? Contradiction(key, tree, type, operation, context)) is { } error) return new StageResult(null, error, null);
+        if ((invalid ?? Contradiction(key, tree, type, operation)) is { } error) return new StageResult(null, error, null);
 
-        // The context matters only for removes, commands and documents. Adds, increments and assignments ignore it.
-        var isDocument = type == DataType.Document;
-        var isObserving = context.Observed is not null && (operation.Removes || operation is Operation.RunCommands || isDocument);
+        // Plain adds, increments and assignments ignore the context.
+        var definition = TypeDefinition.Of(type);
+        var isObserving = context.Observed is not null && (operation.Removes || operation is Procedure || definition.WritesAfterBarrier);
         var observed = isObserving ? _durable.Table.Resolve(context.Observed!) : null;
         var missing = observed is null ? DotSet.Empty : _pending.Unseen(observed);
         if (!missing.IsEmpty && !context.AcceptsUnseen)
@@ -61,26 +62,38 @@ internal sealed class LocalWrites
             return new StageResult(null, new OperationError(OperationProblem.TooLarge, UsedUp, type), null);
         }
 
-        if (isDocument)
-        {
-            observed = _stager.DocumentRules.LimitOfRemoves(observed);
-            missing = DotSet.Empty;
-        }
-
-        var building = operation is Operation.RunCommands commands
-            ? Commands.Stage(key, tree, commands, context, own.Source, slicer)
-            : WithoutReplies(_stager.Stage(tree, type, operation, context with { Observed = observed }, own.Source, missing, slicer));
+        if (definition.WritesAfterBarrier) missing = DotSet.Empty;
+        observed = definition.LimitOfRemoves(observed, _stager);
+        var building = operation is Procedure procedure
+            ? procedure.Stage(this, key, tree, context, slicer)
+            : WithoutResult(_stager.Stage(tree, type, operation, context with { Observed = observed }, own.Source, missing, slicer));
         return StageWhenBuilt(building, type, key, tree, slicer);
     }
 
-    /// <summary>Runs Redis commands that only read, on the durable state of a key. Stages nothing, and may be called at any time.</summary>
+    /// <summary>Runs a procedure that only reads, on the durable state of a key. Stages nothing, and may be called at any time.</summary>
     /// <remarks>The caller must have waited for <see cref="WriteContext.Observed"/>. After a pause it still reads the same state.</remarks>
-    public async Sliced<StageResult> RunReads(Key key, Operation.RunCommands commands, WriteContext context, Slicer slicer)
+    public Sliced<StageResult> RunReads(Key key, Procedure procedure, in WriteContext context, Slicer slicer)
     {
         var tree = _durable.TreeOf(key);
-        if (Contradiction(key, tree, DataType.Map, commands, context) is { } error) return new StageResult(null, error, null);
-        var result = await Commands.Read(key, tree, commands, context, slicer);
-        return new StageResult(null, result.Error, null) { Replies = result.Replies };
+        if (Contradiction(key, tree, procedure.Type!.Value, procedure) is { } error) return new StageResult(null, error, null);
+        return procedure.Read(this, key, tree, context, slicer);
+    }
+
+    /// <summary>Returns the workspace of a kind of procedure, and creates it for the first one.</summary>
+    public T Workspace<T>(Func<DurableState, DeltaBuilder, OperationStager, T> create)
+        where T : class, IWorkspace
+    {
+        if (Workspaces.Find<T>() is { } known) return known;
+
+        var workspace = create(_durable, _delta, _stager);
+        Workspaces = Workspaces.With(workspace);
+        return workspace;
+    }
+
+    /// <inheritdoc cref="IWorkspace.ForgetIdle"/>
+    public void ForgetIdle(long now)
+    {
+        foreach (var workspace in Workspaces.All) workspace.ForgetIdle(now, _pending.TreeOf);
     }
 
     /// <summary>Starts a delta, and returns the staged items of its key.</summary>
@@ -109,24 +122,25 @@ internal sealed class LocalWrites
         _hasUsedBuffers = false;
         _delta.Release();
         _stager.Release();
-        Commands.Release();
+        foreach (var workspace in Workspaces.All) workspace.Release();
     }
 
-    private static async Sliced<CommandResult> WithoutReplies(Sliced<OperationError?> building) => new(null, await building);
+    private static async Sliced<StageResult> WithoutResult(Sliced<OperationError?> building) => new(null, await building, null);
 
-    private async Sliced<StageResult> StageWhenBuilt(Sliced<CommandResult> building, DataType type, Key key, ItemTree tree, Slicer slicer)
+    private async Sliced<StageResult> StageWhenBuilt(Sliced<StageResult> building, DataType type, Key key, ItemTree tree, Slicer slicer)
     {
-        var (replies, error) = await building;
+        var built = await building;
+        var error = built.Error;
         if (_durable.Options.Limits.IsHuge(tree) && _delta.ByteCount > ReplacementBytesMax) error ??= OperationError.TooManyNotes();
         if (_delta.IsTooLarge) error ??= OperationError.TooLarge($"The value takes more than {ReplacementBytesMax} bytes in a key.", type);
-        if (error is not null || _delta.IsEmpty) return new StageResult(null, error, null) { Replies = replies };
+        if (error is not null || _delta.IsEmpty) return built with { Error = error };
         _delta.SupersedeVoid(_pending.Own.Void);
         _pending.Own.Void = DotSet.Empty;
         var isIdDropped = _stager.Ids.IsDropped;
-        return new StageResult(await End(key, tree, slicer), null, null) { Replies = replies, IsIdDropped = isIdDropped };
+        return new StageResult(await End(key, tree, slicer), null, null) { Result = built.Result, IsIdDropped = isIdDropped };
     }
 
-    private OperationError? Contradiction(Key key, ItemTree tree, DataType type, Operation operation, in WriteContext context)
+    private OperationError? Contradiction(Key key, ItemTree tree, DataType type, Operation operation)
     {
         if (tree.IsEmpty || operation is Operation.Delete) return null;
         if (tree.Type is var actual && actual != type)
@@ -141,11 +155,8 @@ internal sealed class LocalWrites
             return OperationError.TooLarge($"The key has {tree.ByteCount} bytes, which is too much to have an ETag.", type);
 
         // Refuse only operations that add to the key, so that a key that is too large can still be made smaller.
-        var bytesMax = key.IsOfRedis && type == DataType.Map ? limits.RedisKeyBytesMax : limits.KeyBytesMax;
-        var isAllowed = tree.ByteCount <= bytesMax || operation.WithoutConditions() is Operation.Replace
-            || operation.WithoutConditions() is Operation.EditDocument { Root: DocumentStep.SetObject }
-            || operation is Operation.UpdateSet { Add.Count: 0 } or Operation.UpdateMap { Update.Count: 0 } or Operation.ChangeRights
-                or Operation.ChangeLimit { By: <= 0 } or Operation.RunCommands or { OnlyRemoves: true };
+        var bytesMax = limits.BytesMaxOf(key, type);
+        var isAllowed = tree.ByteCount <= bytesMax || operation.FitsFullKey;
         return isAllowed ? null : OperationError.KeyTooLarge(tree.ByteCount, bytesMax, type);
     }
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
@@ -95,7 +96,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
     public async Sliced<bool> Stage(IReadOnlyList<NamedItems> page, IReadOnlySet<int> places, Slicer slicer)
     {
         var place = 0;
-        var documents = new Dictionary<Key, DotSet.Builder>();
+        var wholeKeys = new Dictionary<Key, DotSet.Builder>();
         foreach (var (key, items) in page)
         {
             var tree = writes.Start(key);
@@ -104,10 +105,10 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
                 if (!places.Contains(place++) || !TryResolve(dot, out var slot, out var counter)) continue;
                 if (!Has(tree, path.Span, slot, counter)) continue;
 
-                if (tree.Type == DataType.Document)
+                if (ItemLayout.Of(tree.Type).PartsNeedEachOther)
                 {
-                    if (!documents.ContainsKey(key)) documents[key] = new DotSet.Builder();
-                    documents[key].Add(Table[slot], counter, counter);
+                    if (!wholeKeys.ContainsKey(key)) wholeKeys[key] = new DotSet.Builder();
+                    wholeKeys[key].Add(Table[slot], counter, counter);
                     continue;
                 }
 
@@ -118,7 +119,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
             await writes.End(key, tree, slicer);
         }
 
-        foreach (var (key, removed) in documents)
+        foreach (var (key, removed) in wholeKeys)
         {
             var tree = writes.Start(key);
             if (WithOwners(tree, removed) is { IsEmpty: false } whole) delta.SupersedeBelow([], whole);
@@ -128,17 +129,16 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
         return true;
     }
 
-    /// <summary>The removed items of a document and their owners; null if a part of it may be live.</summary>
-    /// <remarks>The delta may reach a node that lacks the removes. It must not leave an incomplete object there.</remarks>
-    private DotSet? WithOwners(ItemTree document, DotSet.Builder removed)
+    /// <summary>The removed items of a key and their owners; null if a part of it may be live.</summary>
+    /// <remarks>The delta may reach a node that lacks the removes. It must not leave an incomplete value there.</remarks>
+    private DotSet? WithOwners(ItemTree tree, DotSet.Builder removed)
     {
         var owners = new DotSet.Builder();
-        foreach (ref readonly var item in document)
+        foreach (ref readonly var item in tree)
         {
             if (!ItemPath.IsOfValue(item.Path)) break;
             if (!removed.Contains(Table[item.Slot], item.Counter)) return null;
-            if (!DocumentPath.MayHaveOwners(item.Path)) continue;
-            foreach (var owner in new DocumentItem(item.Payload).Owners) owners.Add(owner.Dots);
+            TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).AddOwners(item, owners);
         }
 
         var named = Table.Resolve(owners.ToSet());
@@ -151,7 +151,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
         if (path.Length < 2 || !ItemPath.IsOfValue(path) || tree.AnyAt(path) || !IsWellFormed(path)) return false;
 
         var node = path[ItemPath.LastNodeOf(path, out var type)];
-        return node != ItemPath.Write && type is not (DataType.Counter or DataType.Limit);
+        return node != ItemPath.Write && ItemLayout.Of(type) is TypeDefinition { IsSum: false };
     }
 
     /// <summary>The path comes from a peer. Each of its fields must be followed by a node.</summary>
@@ -190,7 +190,8 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
     /// </summary>
     private News NewsOf(Key key, ItemTree tree, DotSet seen)
     {
-        if (tree.ByteCount >= durable.Options.LargeKeyBytes) return tree.Type == DataType.Document ? News.Content : News.OnlyNotes;
+        if (tree.ByteCount >= durable.Options.LargeKeyBytes)
+            return ItemLayout.Of(tree.Type).PartsNeedEachOther ? News.Content : News.OnlyNotes;
 
         var news = News.None;
         foreach (ref readonly var item in tree)

@@ -48,7 +48,7 @@ public sealed class Replica
     {
         (Durable, Pending, _queues, _incoming, Now) = (pending.Durable, pending, queues, incoming, now);
         var (delta, joiner) = (new DeltaBuilder(Table), new DeltaJoiner(Table));
-        Settled = new SettledItems(Table, delta) { DocumentRules = Durable.Options.DocumentRules };
+        Settled = new SettledItems(Table, delta) { Features = Durable.Options.Features };
         (_delta, Ballots) = (delta, new Ballots(Durable, pending));
         Views = new AuditViews(Durable);
         Feed = new ReplicaFeed(Durable, now);
@@ -80,8 +80,9 @@ public sealed class Replica
     /// <summary>The number of keys, including deleted ones with notes about writes that may be repeated.</summary>
     public int KeyCount => Durable.Keys.Count;
 
-    /// <summary>False if no durable key is a limit.</summary>
-    public bool MayHaveLimits => Durable.Keys.HasHadLimits;
+    /// <summary>False if no durable key has a type that <see cref="TypeDefinition.NeedsCensus"/>.</summary>
+    public bool MayNeedCensus =>
+        Catalog.Layouts.Any(type => type is TypeDefinition { NeedsCensus: true } && Durable.Keys.HasHad(type.Type));
 
     /// <summary>For tests: the keys that exist in the durable state. Do not change the replica while you enumerate them.</summary>
     public IEnumerable<Key> Keys => Durable.Keys.Select(entry => entry.Key).Where(Has);
@@ -136,10 +137,7 @@ public sealed class Replica
 
     internal DeltaLog Log => Durable.Log;
 
-    internal TagIndexes Tags => Durable.Tags;
-
-    /// <summary>The memory of the indexes that commands keep for large collections.</summary>
-    internal IEnumerable<(Key Key, long Bytes)> MemberIndexSizes => _writes.Commands.MeasureIndexes();
+    internal FeatureList<IWorkspace> Workspaces => _writes.Workspaces;
 
     internal ReplicaTable Table => Durable.Table;
 
@@ -247,13 +245,13 @@ public sealed class Replica
     /// <summary>Returns the durable value of a key; null if the key does not exist.</summary>
     public DataValue? Read(Key key)
     {
-        var items = Placeholder.OrItems(Durable.TreeOf(Durable.HomeOf(key)), Durable, Now());
+        var items = Durable.ForWholeRead(Durable.TreeOf(Durable.HomeOf(key)), Now());
         return ValueReader.Read(items, Table, Now());
     }
 
     /// <inheritdoc cref="LocalWrites.RunReads"/>
-    internal Sliced<StageResult> RunReads(Key key, Operation.RunCommands commands, in WriteContext context, Slicer slicer) =>
-        _writes.RunReads(key, commands, context, slicer);
+    internal Sliced<StageResult> RunReads(Key key, Procedure procedure, in WriteContext context, Slicer slicer) =>
+        _writes.RunReads(key, procedure, context, slicer);
 
     /// <summary>Returns the durable state of a key, to be read later on the thread that owns the replica. O(1).</summary>
     public KeySnapshot SnapshotOf(Key key) => new(this, key, Durable.TreeOf(key), Clock);
@@ -263,13 +261,6 @@ public sealed class Replica
 
     /// <summary>True if a key is so large that it is read in slices.</summary>
     internal bool IsLarge(Key key) => Durable.TreeOf(Durable.HomeOf(key)).ByteCount >= Options.LargeKeyBytes;
-
-    /// <summary>Adds up a limit, including what is staged. For the parameters see <see cref="LimitLedger.Of"/>.</summary>
-    internal LimitLedger LedgerOf(Key key, Tenure? tenure, bool withReceipts)
-    {
-        var tree = Pending.TreeOf(key);
-        return LimitLedger.Of(tree.GetEnumerator(), KeyNotes.Of(tree, Table, Now()), tenure, withReceipts);
-    }
 
     /// <summary>Reports each key with a prefix that exists throughout the walk, perhaps twice.</summary>
     /// <remarks>Calls <paramref name="goesOn"/> before each table of keys, and stops if it returns false.</remarks>

@@ -68,7 +68,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     {
         var home = durable.HomeOf(name);
         var hasExpired = _expired.Contains(home);
-        var items = Placeholder.OrItems(durable.TreeOf(home), durable, now());
+        var items = durable.ForWholeRead(durable.TreeOf(home), now());
         var tree = await CondensedKey.VisibleOf(items, durable.Table, now(), slicer);
         return hasExpired || ValueReader.Exists(tree, durable.Table, now: 0) ? tree : ItemTree.Empty;
     }

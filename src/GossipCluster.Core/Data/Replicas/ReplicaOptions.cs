@@ -1,5 +1,4 @@
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -33,8 +32,6 @@ public sealed record ReplicaOptions
 
     internal ShareRules ShareRules { get; init; } = ShareRules.Default;
 
-    internal DocumentRules DocumentRules { get; init; } = DocumentRules.Default;
-
-    /// <summary>Runs the scripts of Redis clients. Without one, scripts are refused.</summary>
-    public IScriptEngine? Scripts { get; init; }
+    /// <summary>The settings and services of features, such as an engine for scripts. Each feature finds its own.</summary>
+    public FeatureList<object> Features { get; init; } = new();
 }

@@ -58,19 +58,10 @@ internal sealed class Rewrites(
             foreach (var key in feed.IsWatched ? rewrite.Changed : []) feed.NoteChange(key, durable.TreeOf(key));
         }
 
-        ResetIndexes(rewrite);
+        foreach (var derived in durable.Derived.All) derived.NoteRewrite(rewrite);
         if (rewrite.Transfer is { Clock: var clock }) AddTransferred(clock);
         else compactions.AddEvent(record, rewrite.Names.Events[0].Here);
         pending.FollowDurable();
-    }
-
-    /// <summary>An index stays if items have only got new names. But new names can change which increments a note hides.</summary>
-    private void ResetIndexes(Rewrite rewrite)
-    {
-        var mayDropItems = rewrite.Names.Steps.Any(step => !step.SeenNew.IsEmpty);
-        var hasOtherValues = rewrite.HasChanges && (rewrite.Transfer is not null || mayDropItems);
-        foreach (var index in durable.Indexes.Where(index => hasOtherValues || index.HasSums)) index.Reset();
-        if (rewrite.HasChanges || rewrite.Names.Steps.Count > 0) durable.Tags.Clear();
     }
 
     /// <summary>Adds the whole clock of a transfer, after all keys were joined. It includes the events of id compactions.</summary>

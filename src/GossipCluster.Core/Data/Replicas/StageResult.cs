@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -11,8 +10,8 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <param name="Missing">With <see cref="OperationProblem.ContextNotSeen"/>, the dots that must be fetched first.</param>
 public readonly record struct StageResult(Delta? Delta, OperationError? Error, DotSet? Missing)
 {
-    /// <summary>The replies to <see cref="Operation.RunCommands"/>; null for other operations.</summary>
-    public IReadOnlyList<RedisReply>? Replies { get; init; }
+    /// <summary>Null for an operation that returns nothing.</summary>
+    public OperationResult? Result { get; init; }
 
     /// <summary>True if a counter or limit had no room for the id of the write. If the write is repeated, it counts again.</summary>
     public bool IsIdDropped { get; init; }

@@ -41,6 +41,10 @@ public abstract partial record Operation
 
         internal override bool OnlyRemoves => Inner is null or Delete or { OnlyRemoves: true };
 
+        internal override bool FitsFullKey => OnlyRemoves || Inner!.FitsFullKey;
+
+        internal override byte Code => OperationWire.ConditionalCode;
+
         internal static Conditional Read(ref WireReader reader) =>
             new(Forms.Flag.Read(ref reader) ? OperationWire.Read(ref reader, depth: 0) : null)
             {
@@ -51,7 +55,7 @@ public abstract partial record Operation
         internal OperationError? Check(DataType type, int depth, ref OperationBudget budget) =>
             type == DataType.Limit
                 ? new(OperationProblem.WrongType, "A limit takes no condition and does not decide. It never goes below zero anyway.", type)
-            : depth > 0 || Inner is Conditional or RunCommands or OnBucket
+            : depth > 0 || Inner is Conditional or { StandsAlone: true }
                 ? new(OperationProblem.WrongType, "A condition applies to one operation on a whole key.", type)
             : Inner is null ? null : OperationValidator.Check(type, Inner, depth, ref budget);
 

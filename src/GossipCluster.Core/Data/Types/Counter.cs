@@ -157,3 +157,24 @@ internal sealed class CounterBuilder : ValueBuilder
         };
     }
 }
+
+internal sealed class CounterType() : TypeDefinition(DataType.Counter)
+{
+    public override bool CanBeField => true;
+
+    public override bool IsSum => true;
+
+    public override bool HasIncrements => true;
+
+    public override ValueBuilder NewValue() => new CounterBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) => new Operation.Increment(reader.ReadSigned());
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) => ValueTag.Add(tag, ((DataValue.Counter)value).Sum);
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => default;
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) =>
+        (node == ItemPath.Value && (Share.IsValid(payload) || Subtotal.IsValid(payload)))
+        || (node is ItemPath.Value or ItemPath.Write && SignedSize(payload) == payload.Length);
+}

@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>The value of a datum or a field, as a reader sees it. It depends only on the live items: the same state gives the same value, byte for byte.</summary>
 public abstract partial record DataValue
 {
-    private DataValue(DataType type) => Type = type;
+    private protected DataValue(DataType type) => Type = type;
 
     /// <summary>The data type.</summary>
     public DataType Type { get; }

@@ -43,3 +43,20 @@ internal sealed class FlagBuilder : ValueBuilder
 
     public override DataValue ToValue() => new DataValue.Flag(_enabled);
 }
+
+internal sealed class FlagType() : TypeDefinition(DataType.Flag)
+{
+    public override bool CanBeField => true;
+
+    public override ValueBuilder NewValue() => new FlagBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) => new Operation.SetFlag(reader.ReadByte() == 1);
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) =>
+        ValueTag.Add(tag, ((DataValue.Flag)value).Enabled ? 1 : 0);
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => payload;
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) =>
+        node is ItemPath.Value or ItemPath.Presence && IsEmptyOrId(payload);
+}

@@ -104,3 +104,20 @@ internal sealed class HllBuilder : ValueBuilder
 
     public override DataValue ToValue() => new DataValue.Hll(_registers.Estimate()) { Registers = _registers };
 }
+
+internal sealed class HllType() : TypeDefinition(DataType.Hll)
+{
+    public override bool CanBeField => true;
+
+    public override ValueBuilder NewValue() => new HllBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) =>
+        new Operation.AddToHll(ElementList.Read(ref reader)) { Merge = reader.ReadPrefixed().ToArray() };
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) =>
+        ValueTag.Add(tag, ((DataValue.Hll)value).Estimate);
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => default;
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) => node == ItemPath.Value && HllRegisters.IsValid(payload);
+}

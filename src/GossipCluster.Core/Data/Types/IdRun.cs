@@ -45,8 +45,8 @@ internal sealed record IdRun(ItemView First, byte[] End, IdSum Sum, long CountsU
         {
             if (!ItemPath.IsAboutRemoves(note.Path)) break;
 
-            // The other notes of a document are about versions, or are receipts.
-            if (DocumentPath.IsInDocument(note.Path) && note.Path is [_, _, >= ItemPath.Write, ..]) break;
+            // Receipts and the own notes of a type name no increments.
+            if (ItemLayout.OfKey(note.Path).HasOwnNotes && note.Path is [_, _, >= ItemPath.Write, ..]) break;
             var isAbove = first.Path[1..].StartsWith(note.Path[2..]);
             if (!isAbove && !note.Path[2..].StartsWith(first.Path[1..^WriteId.ByteCount])) continue;
             if (note.Path[1] == ItemPath.Unseen) return true;

@@ -58,11 +58,11 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
         return isFull;
     }
 
-    /// <summary>Lets the write go on without its id if notes about ids take a quarter of the room of its document.</summary>
-    public void DropIfDocumentIsFull()
+    /// <summary>Lets the write go on without its id if <see cref="OwnNotes"/> and receipts take a quarter of the room of its key.</summary>
+    public void DropIfNotesAreFull()
     {
         var bytesMax = Limits.KeyBytesMax / 4;
-        if (Id is null || cursor.Tree.ByteCount <= bytesMax || DocumentNotes.BytesOfIds(cursor.Tree, cursor.Root) <= bytesMax) return;
+        if (Id is null || cursor.Tree.ByteCount <= bytesMax || OwnNotes.BytesIn(cursor.Tree, cursor.Root) <= bytesMax) return;
 
         Id = null;
         IsDropped = true;

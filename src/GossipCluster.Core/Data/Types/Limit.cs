@@ -21,6 +21,8 @@ public abstract partial record Operation
 
         internal override long Takes => Math.Max(0, -By);
 
+        internal override bool FitsFullKey => By <= 0;
+
         internal static OperationError Overflow => new(OperationProblem.CounterOverflow, $"The total stock of a limit must be from 0 to {StockMax}. Nothing was changed.", DataType.Limit);
 
         internal static OperationError TooOld =>
@@ -43,6 +45,8 @@ public abstract partial record Operation
     /// <summary>A node changes its own rights to a limit. Clients cannot send this operation, and nodes do not forward it.</summary>
     internal sealed record ChangeRights(Action<LimitStaging> Change) : Operation(DataType.Limit)
     {
+        internal override bool FitsFullKey => true;
+
         internal override void Write(WireWriter writer) => throw new UnreachableException("A change of rights stays on its node.");
 
         internal override Sliced<OperationError?> Stage(OperationStager stager)
@@ -59,4 +63,38 @@ public abstract partial record DataValue
     /// <param name="Remaining">What was added and not taken yet; 0 or more.</param>
     /// <param name="Initial">The greatest <see cref="Operation.ChangeLimit.Initial"/> so far.</param>
     public sealed record Limit(long Remaining, long Initial) : DataValue(DataType.Limit);
+}
+
+internal sealed class LimitType() : TypeDefinition(DataType.Limit)
+{
+    public override bool IsSum => true;
+
+    public override bool NeedsCensus => true;
+
+    public override bool RemovesByContext => false;
+
+    /// <summary>Rights rely on rule 5 (durable before sent).</summary>
+    public override bool AllowsEarlyCopies => false;
+
+    public override ValueBuilder NewValue() => new LimitLedger();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) =>
+        new Operation.ChangeLimit(reader.ReadSigned(), reader.ReadLong());
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) =>
+        ValueTag.Add(tag, ((DataValue.Limit)value).Remaining);
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => default;
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) =>
+        (node == ItemPath.Value && AreNumbers(payload, 2))
+        || (node == ItemPath.Element && AreNumbers(payload, 6))
+        || (node == ItemPath.Write && SignedSize(payload) is > 0 and var size && AreNumbers(payload[size..], 1));
+
+    private static bool AreNumbers(ReadOnlySpan<byte> payload, int count)
+    {
+        var reader = new WireReader(payload);
+        for (var i = 0; i < count; i++) reader.ReadLong();
+        return reader.AtEnd;
+    }
 }

@@ -149,3 +149,30 @@ internal sealed class ListBuilder : ValueBuilder
 
     public override DataValue ToValue() => new DataValue.Elements(DataType.List, _values);
 }
+
+internal sealed class ListType() : TypeDefinition(DataType.List)
+{
+    public override bool CanBeField => true;
+
+    public override bool HasParts => true;
+
+    public override int? ElementBytes => ItemPath.PositionBytes;
+
+    public override ValueBuilder NewValue() => new ListBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) =>
+        new Operation.UpdateList(ElementList.Read(ref reader), ElementList.Read(ref reader))
+        {
+            Remove = ElementList.Read(ref reader),
+            RemoveAt = ElementList.Read(ref reader),
+        };
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) =>
+        ValueTag.Add(tag, (DataValue.Elements)value, slicer);
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) =>
+        node == ItemPath.Presence ? payload : LeadingId(payload);
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) =>
+        (node == ItemPath.Presence && IsEmptyOrId(payload)) || (node == ItemPath.Element && WriteId.Skip(payload) is [1, ..]);
+}

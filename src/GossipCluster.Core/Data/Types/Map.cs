@@ -18,6 +18,8 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool IsRepeatable => Remove.Count == 0 && Update.All(update => update.Operation.IsRepeatable);
 
+        internal override bool FitsFullKey => Update.Count == 0 || OnlyRemoves;
+
         internal override OperationError? Check(int depth, ref OperationBudget budget)
         {
             var seen = Update.Count > 1 ? new HashSet<FieldName>() : null;
@@ -91,7 +93,8 @@ public abstract partial record Operation
             budget.Spend(field.Bytes.Length);
             return !Enum.IsDefined(field.Type) ? OperationError.BadField($"The field '{field.Text}' has no known type.")
                 : field.Type == DataType.Limit ? OperationError.BadField($"The field '{field.Text}' is a limit. A limit needs a key of its own.")
-                : field.Type == DataType.Document ? OperationError.BadField($"The document '{field.Text}' needs a key of its own.")
+                : !ItemLayout.Of(field.Type).CanBeField
+                    ? OperationError.BadField($"The {field.Type.ToString().ToLowerInvariant()} '{field.Text}' needs a key of its own.")
                 : field.Bytes.Length <= OperationLimits.FieldNameBytesMax ? null
                 : OperationError.BadField($"The name of a field has {field.Bytes.Length} bytes; at most {OperationLimits.FieldNameBytesMax} are allowed.");
         }
@@ -176,7 +179,38 @@ internal sealed class MapBuilder : ValueBuilder
         var field = new FieldName(type, item.PathMemory[^(below.Length + length)..^below.Length]);
 
         // The items of a field follow each other.
-        if (_fields.Count == 0 || !_fields[^1].Name.Equals(field)) _fields.Add((field, DataTypes.NewValue(type)));
+        if (_fields.Count == 0 || !_fields[^1].Name.Equals(field)) _fields.Add((field, TypeDefinition.Of(type).NewValue()));
         return _fields[^1].Value;
     }
+}
+
+internal sealed class MapType() : TypeDefinition(DataType.Map)
+{
+    public override bool CanBeField => true;
+
+    public override bool HasParts => true;
+
+    public override bool HasIncrements => true;
+
+    public override ValueBuilder NewValue() => new MapBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) => Operation.UpdateMap.Read(ref reader, depth);
+
+    public override async Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer)
+    {
+        foreach (var (name, field) in ((DataValue.Map)value).Fields)
+        {
+            tag = ValueTag.Add(tag, name.Bytes.Span);
+            tag = ValueTag.Add(tag, await ValueTag.Of(field, slicer));
+            await slicer.Visit(Slicer.LookupBytes);
+        }
+
+        return tag;
+    }
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => payload;
+
+    public override bool CanContain(ItemLayout field) => field.CanBeField;
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) => node == ItemPath.Presence && IsEmptyOrId(payload);
 }

@@ -8,11 +8,11 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>A client's write to one datum, as data. It is validated before it changes any state.</summary>
 /// <remarks>
 /// Each data type has one kind of operation, in the file of the type. There is no merge function: an operation says which items it adds and which
-/// ones it supersedes, and items merge by their dots.
+/// ones it supersedes, and items merge by their dots. Its virtual members declare all that requests, consensus and replicas must know.
 /// </remarks>
 public abstract partial record Operation
 {
-    private Operation(DataType? type) => Type = type;
+    private protected Operation(DataType? type) => Type = type;
 
     /// <summary>The data type that the operation is for; null if it is for any type.</summary>
     public DataType? Type { get; }
@@ -41,6 +41,48 @@ public abstract partial record Operation
     /// </summary>
     public virtual bool IsRepeatable => !Removes;
 
+    /// <summary>True if it changes nothing that clients can see, and only returns an <see cref="OperationResult"/>.</summary>
+    public virtual bool IsRead => false;
+
+    /// <summary>True if it can add data, so that a node without free memory must not run it.</summary>
+    public virtual bool AddsData => !OnlyRemoves;
+
+    /// <summary>True if only its effect shows whether it adds data.</summary>
+    internal virtual bool HasUnknownEffect => false;
+
+    /// <summary>True if it may run on a key that is too large, so that such a key can be made smaller.</summary>
+    internal virtual bool FitsFullKey => OnlyRemoves;
+
+    /// <summary>True if its result may be the only copy of what it removes.</summary>
+    internal virtual bool ReturnsWhatItRemoves => false;
+
+    /// <summary>True if only a primary that has the whole key can run it, even with a context.</summary>
+    internal virtual bool NeedsState => false;
+
+    /// <summary>True if it must see the plain writes of its client's region, even if another region decides it.</summary>
+    internal virtual bool SeesOwnRegion => false;
+
+    /// <summary>True if it cannot be the content of a condition or of a replacement.</summary>
+    internal virtual bool StandsAlone => false;
+
+    /// <summary>Why it must be inside a <see cref="Conditional"/>; null if it can be a plain write.</summary>
+    internal virtual OperationError? RefusalIfPlain => null;
+
+    /// <inheritdoc cref="Types.Patience"/>
+    internal virtual Patience Patience => default;
+
+    /// <summary>The first byte of its binary form: see <see cref="OperationWire"/>.</summary>
+    internal virtual byte Code => (byte)Type.GetValueOrDefault();
+
+    /// <summary>The binary form of its result; null if it has none.</summary>
+    internal virtual ICase<OperationResult>? ResultForm => null;
+
+    /// <summary>How many of the n copies the coordinator first catches up with, including its own; null for no barrier.</summary>
+    internal virtual int? BarrierOf(DataType type, int n) => TypeDefinition.Of(type).WritesAfterBarrier ? (n / 2) + 1 : null;
+
+    /// <summary>The operation as it is proposed. One whose parts can fail alone marks those that exceed the limits.</summary>
+    internal virtual Operation Checked(OperationLimits limits) => this;
+
     /// <summary>Checks names and sizes. <paramref name="depth"/> is the number of maps around the operation.</summary>
     internal virtual OperationError? Check(int depth, ref OperationBudget budget) => null;
 
@@ -60,6 +102,9 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool Removes => true;
 
+        /// <inheritdoc/>
+        public override bool AddsData => false;
+
         internal override void Write(WireWriter writer)
         {
         }
@@ -68,11 +113,11 @@ public abstract partial record Operation
         {
             if (stager.RefuseRemoves(stager.Type) is { } refused) return refused;
 
-            // A deleted document can still have orphans.
-            var isMissing = stager.Type == DataType.Document && !stager.Cursor.HasValue;
+            // A deleted key can still have leftovers.
+            var isMissing = TypeDefinition.Of(stager.Type).Sweeper is not null && !stager.Cursor.HasValue;
             using var all = stager.Cursor.LeaveType();
             if (isMissing || !await stager.Removes.Remove(isBelow: true)) return OperationError.NotPresent("the key", stager.Type);
-            stager.Removes.Versions?.NoteRemoval();
+            stager.Removes.OwnNotes?.NoteRemoval();
             return null;
         }
     }
@@ -84,6 +129,8 @@ public abstract partial record Operation
         public static readonly Touch Instance = new();
 
         internal override bool OnlyRemoves => true;
+
+        internal override byte Code => OperationWire.TouchCode;
 
         internal override void Write(WireWriter writer)
         {

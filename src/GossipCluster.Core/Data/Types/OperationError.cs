@@ -62,7 +62,7 @@ public enum OperationProblem
     /// <summary>An increment of a member that is no integer, or an append to one that is no array.</summary>
     WrongKind,
 
-    /// <summary>A document does not meet an <see cref="Expectation"/> or <see cref="DocumentStep.Increment.AtLeast"/>.</summary>
+    /// <summary>A value does not meet an expectation or a lower bound of an edit.</summary>
     GuardFailed,
 }
 
@@ -72,10 +72,14 @@ public enum OperationProblem
 /// <param name="Type">The innermost data type that caused the error.</param>
 public sealed record OperationError(OperationProblem Problem, string Sentence, DataType Type)
 {
-    /// <summary>For a Redis transaction: the bytes of the first reply that had no room. It can run again with more.</summary>
+    internal const string NeedsRoomSentence = "The reply needs more room. Nothing was changed.";
+
+    /// <summary>For a transaction: the bytes of the first reply that had no room. It can run again with more.</summary>
     public long? RoomNeeded { get; init; }
 
     internal static OperationError TooLarge(string sentence, DataType type) => new(OperationProblem.TooLarge, sentence, type);
+
+    internal static OperationError NeedsRoom(long bytes) => TooLarge(NeedsRoomSentence, DataType.Map) with { RoomNeeded = bytes };
 
     internal static OperationError KeyTooLarge(int bytes, int bytesMax, DataType type) =>
         TooLarge($"The state of the key has {bytes} bytes. Beyond {bytesMax} bytes, only removes are allowed.", type);

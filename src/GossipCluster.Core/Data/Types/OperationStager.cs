@@ -56,10 +56,8 @@ internal sealed class OperationStager
     public RemoveStaging Removes =>
         _removes ??= new(Cursor, Writer, Ids, _expiry, NewReset(_seen, _context.Observed), _delta, _context.Observed, _unseen, Slicer)
         {
-            Versions = Type == DataType.Document ? new SupersededVersions(this, _delta, _stagedClock) : null,
+            OwnNotes = TypeDefinition.Of(Type).NewRemoveNotes(this, _delta, _stagedClock),
         };
-
-    public DocumentRules DocumentRules => Settled.DocumentRules;
 
     /// <summary>The data type of the key.</summary>
     public DataType Type { get; private set; }

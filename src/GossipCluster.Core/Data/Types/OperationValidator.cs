@@ -10,7 +10,7 @@ public static class OperationValidator
     {
         var budget = new OperationBudget(operation.WithoutConditions() is Operation.Replace ? limits.ForReplacement() : limits);
         if ((Check(type, operation, 0, ref budget) ?? budget.Check(type)) is { } error) return error;
-        return operation is Operation.EditDocument { HasGuards: true } ? DocumentValidator.Undecided : null;
+        return operation.RefusalIfPlain;
     }
 
     internal static OperationError? Check(DataType type, Operation operation, int depth, ref OperationBudget budget) =>

@@ -3,44 +3,29 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>The binary form of an <see cref="Operation"/>, for a node that forwards it to the coordinator: the data type, then what <see
-/// cref="Operation.Write"/> writes. The data type of a delete is 0, of conditions 253, of commands 254, and of a touch 255.
-/// That of a replacement is 251. 252 and the <see cref="SeenShares"/> may come first.
-/// In an atomic bucket, commands have 250, a batch has 249, and operations for devices have 248.</summary>
+/// <summary>The binary form of an <see cref="Operation"/>, for a node that forwards it to the coordinator.</summary>
 /// <remarks>
+/// It begins with the <see cref="Operation.Code"/>: the data type, 0 for a delete, a constant below, or one of <see cref="Catalog"/>.
+/// The <see cref="SeenShares"/> may come before it.
 /// Reading checks only the form, and that maps are nested no deeper than <see cref="OperationLimits.DepthMax"/>. <see cref="OperationValidator"/> checks the content.
 /// </remarks>
 public static class OperationWire
 {
-    private const byte DevicesType = 248;
-    private const byte BatchType = 249;
-    private const byte BucketCommandsType = 250;
-    private const byte ReplaceType = 251;
-    private const byte SeenType = 252;
-    private const byte ConditionalType = 253;
-    private const byte CommandsType = 254;
-    private const byte TouchType = 255;
+    internal const byte ReplaceCode = 251;
+    internal const byte ConditionalCode = 253;
+    internal const byte TouchCode = 255;
+    private const byte SeenCode = 252;
 
     /// <summary>Appends the bytes of an operation.</summary>
     public static void Write(WireWriter writer, Operation operation)
     {
         if (operation.Seen is { } seen)
         {
-            writer.WriteByte(SeenType);
+            writer.WriteByte(SeenCode);
             writer.WritePrefixed(seen.Bytes.Span);
         }
 
-        writer.WriteByte(operation switch
-        {
-            Operation.RunCommands => CommandsType,
-            Operation.RunInBucket => BucketCommandsType,
-            Operation.AtomicBatch => BatchType,
-            Operation.OnDevices => DevicesType,
-            Operation.Conditional => ConditionalType,
-            Operation.Touch => TouchType,
-            Operation.Replace => ReplaceType,
-            _ => (byte)operation.Type.GetValueOrDefault(),
-        });
+        writer.WriteByte(operation.Code);
         operation.Write(writer);
     }
 
@@ -50,10 +35,8 @@ public static class OperationWire
         var type = reader.ReadByte();
         var operation = type switch
         {
-            ConditionalType => Operation.Conditional.Read(ref reader),
-            BucketCommandsType => Operation.RunInBucket.Form.Read(ref reader),
-            BatchType => Operation.AtomicBatch.Form.Read(ref reader),
-            DevicesType => DeviceWire.Form.Read(ref reader),
+            ConditionalCode => Operation.Conditional.Read(ref reader),
+            _ when Catalog.FormOf(type) is { } form => form.Read(ref reader),
             _ => Read(type, ref reader, depth: 0),
         };
         return reader.Failed ? null : operation;
@@ -73,18 +56,17 @@ public static class OperationWire
     private static Operation? Read(byte type, ref WireReader reader, int depth)
     {
         if (reader.Failed) return null;
-        if (type == SeenType && depth == 0) return ReadWithSeen(ref reader);
-        if (type == ReplaceType && depth == 0) return Operation.Replace.Read(ref reader);
+        if (type == SeenCode && depth == 0) return ReadWithSeen(ref reader);
+        if (type == ReplaceCode && depth == 0) return Operation.Replace.Read(ref reader);
         if (type == 0) return Operation.Delete.Instance;
-        if (type == TouchType) return Operation.Touch.Instance;
-        if (type == CommandsType) return Operation.RunCommands.Form.Read(ref reader);
+        if (type == TouchCode) return Operation.Touch.Instance;
         if (!ItemPath.IsType(type) || depth > OperationLimits.DepthMax + 1)
         {
             reader.Fail("an operation, not nested too deeply");
             return null;
         }
 
-        var operation = DataTypes.ReadOperation((DataType)type, ref reader, depth);
+        var operation = TypeDefinition.Of((DataType)type).ReadOperation(ref reader, depth);
         return reader.Failed ? null : operation;
     }
 
@@ -92,7 +74,7 @@ public static class OperationWire
     {
         var seen = SeenShares.TryRead(reader.ReadPrefixed(SeenShares.BytesMax));
         var type = reader.ReadByte();
-        if (seen is null || type == SeenType) reader.Fail("the shares that a client has read, and its operation");
+        if (seen is null || type == SeenCode) reader.Fail("the shares that a client has read, and its operation");
         return Read(type, ref reader, depth: 0)?.After(seen);
     }
 }

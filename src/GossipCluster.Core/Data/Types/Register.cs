@@ -127,3 +127,30 @@ internal sealed class RegisterBuilder : ValueBuilder
         return [.. versions.Where(one => one.Id.IsEmpty || ids.Add(one.Id)).Select(one => one.Version)];
     }
 }
+
+internal sealed class RegisterType() : TypeDefinition(DataType.Register)
+{
+    public override bool CanBeField => true;
+
+    public override ValueBuilder NewValue() => new RegisterBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) => new Operation.Assign(reader.ReadPrefixed().ToArray());
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer)
+    {
+        var versions = ((DataValue.Register)value).Versions;
+        for (var i = 0; i < versions.Count; i++)
+        {
+            tag = ValueTag.Add(tag, versions[i].Timestamp);
+            tag = ValueTag.Add(tag, versions[i].Value.Span);
+        }
+
+        return tag;
+    }
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => LeadingId(payload);
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) =>
+        node == ItemPath.Value && SignedSize(payload) > 0
+        && (payload[0] != 0 || (payload.Length > WriteId.ByteCount && SignedSize(payload[(WriteId.ByteCount + 1)..]) > 0));
+}

@@ -20,8 +20,8 @@ internal sealed class RemoveStaging(
     // The key without the removed fields.
     private KeyEditor? _remaining;
 
-    /// <summary>Null unless the key is a document.</summary>
-    public SupersededVersions? Versions { get; init; }
+    /// <summary>Null unless the data type has notes of its own.</summary>
+    public IRemoveNotes? OwnNotes { get; init; }
 
     /// <inheritdoc cref="ResetStaging.Refusal"/>
     public OperationError? Refusal => resets.Refusal;
@@ -43,8 +43,8 @@ internal sealed class RemoveStaging(
             var bytes = Slicer.LookupBytes;
             foreach (ref readonly var item in isBelow ? slice.Below(cursor.Path) : slice.At(cursor.Path))
             {
-                // A busy document has many receipts, which come after its value.
-                if (Versions is not null && !ItemPath.IsOfValue(item.Path)) break;
+                // A busy key has many own notes, which come after its value.
+                if (OwnNotes is not null && !ItemPath.IsOfValue(item.Path)) break;
                 isWhole &= SupersedeIfObserved(item, fields);
                 bytes += item.ByteCount;
             }
@@ -62,7 +62,7 @@ internal sealed class RemoveStaging(
         var count = isBelow ? await delta.EndGroup(cursor.Path.ToArray(), isBelow, slicer) : delta.EndGroup(cursor.Path, isBelow);
         if (count > 0) await ids.NoteRemoved(isBelow, slicer);
         ids.ForgetKept();
-        Versions?.End();
+        OwnNotes?.End();
         NoteUnseen(isBelow);
         await resets.End(isBelow, fields, slicer);
         return count > 0 || observed is not null;
@@ -87,8 +87,7 @@ internal sealed class RemoveStaging(
         }
 
         if (!id.IsEmpty && observed is not null) _observedIds.Add(WriteId.NumberOf(id));
-        if (Versions is not null && DocumentPath.MayHaveOwners(item.Path)) Versions.Take(item);
-        else ids.Keep(id);
+        if (OwnNotes?.TryTake(item) != true) ids.Keep(id);
         if (ItemPath.IsNote(item.Path, item.Payload)) return true;
         writer.Supersede(item);
         fields?.Add(ItemEdit.Drop(item));
@@ -97,7 +96,7 @@ internal sealed class RemoveStaging(
 
     /// <summary>A client that has seen an expired item removes it, too: the key may have been renewed elsewhere.</summary>
     private bool TakesHidden(in ItemView item) =>
-        (observed is not null && cursor.HasExpired(item)) || Versions?.SharesMembers(item) == true;
+        (observed is not null && cursor.HasExpired(item)) || OwnNotes?.TakesHidden(item) == true;
 
     /// <summary>What an observed write has added on another node counts as observed too. Returns false if the item stays.</summary>
     private bool SupersedeIfRepeated(in ItemEdit item, KeyEditor? fields)

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
@@ -25,6 +26,10 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool Removes => true;
 
+        internal override bool FitsFullKey => true;
+
+        internal override byte Code => OperationWire.ReplaceCode;
+
         internal static Replace? Read(ref WireReader reader) =>
             OperationWire.ReadContent(ref reader) is { } content ? new(content) { ExpiresAt = Moment.Read(ref reader) } : null;
 
@@ -37,9 +42,11 @@ public abstract partial record Operation
             return context with { TimeToLive = asked with { Renewed = renewed ?? asked.Default ?? TimeToLive.Never } };
         }
 
+        internal override int? BarrierOf(DataType type, int n) => (n / 2) + 1;
+
         internal override OperationError? Check(int depth, ref OperationBudget budget)
         {
-            if (depth > 0 || Content is { Type: null } or Replace or RunCommands or ChangeRights)
+            if (depth > 0 || Content is { Type: null } or { StandsAlone: true } or Replace or ChangeRights)
                 return new(OperationProblem.WrongType, "A replacement must set the value of a whole key.", Type.GetValueOrDefault());
             if (Content.Check(depth, ref budget) is { } invalid) return invalid;
             return Content is ChangeLimit limit && limit.Initial + limit.By is < 0 or > ChangeLimit.StockMax ? ChangeLimit.Overflow : null;

@@ -16,6 +16,8 @@ public abstract partial record Operation
 
         internal override bool OnlyRemoves => Add.Count == 0 && Remove.Count > 0;
 
+        internal override bool FitsFullKey => Add.Count == 0;
+
         internal override OperationError? Check(int depth, ref OperationBudget budget) =>
             ElementList.Check(Add, DataType.Set, ref budget) ?? ElementList.Check(Remove, DataType.Set, ref budget);
 
@@ -137,4 +139,26 @@ internal static class ElementList
         for (var i = 0; i < elements.Length && !reader.Failed; i++) elements[i] = reader.ReadPrefixed().ToArray();
         return elements;
     }
+}
+
+internal sealed class SetType(DataType type) : TypeDefinition(type)
+{
+    public override bool CanBeField => true;
+
+    public override bool HasParts => true;
+
+    public override ValueBuilder NewValue() => new SetBuilder(Type);
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) =>
+        Type == DataType.GSet
+            ? new Operation.AddToGSet(ElementList.Read(ref reader))
+            : new Operation.UpdateSet(ElementList.Read(ref reader), ElementList.Read(ref reader));
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) =>
+        ValueTag.Add(tag, (DataValue.Elements)value, slicer);
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => payload;
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) =>
+        node is ItemPath.Element or ItemPath.Presence && IsEmptyOrId(payload);
 }

@@ -11,7 +11,8 @@ namespace GossipCluster.Core.Data.Types;
 /// </summary>
 internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 {
-    public DocumentRules DocumentRules { get; init; } = DocumentRules.Default;
+    /// <summary>The settings of features, from the options of the replica.</summary>
+    public FeatureList<object> Features { get; init; } = new();
 
     /// <summary>
     /// Until then, everything is settled. Writes with older ids are accepted by no node, and all their effects are known here. Keys that expired earlier can be renewed by no node. In
@@ -58,7 +59,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// <summary>Supersedes what is settled in a key.</summary>
     /// <param name="tree">The items of the key, which must exist.</param>
     /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
-    /// <param name="isUndamaged">Is asked before orphans are swept, because damage can take a marker too. Null keeps them.</param>
+    /// <param name="isUndamaged">Is asked before leftovers are swept, because damage can cause them too. Null keeps them.</param>
     /// <param name="slicer">Pauses inside a large key. The caller must not change <see cref="UpTo"/>, <see cref="ExpiredUpTo"/> or <see cref="CompleteSince"/> during a pause.</param>
     /// <returns>True if something must be kept for now.</returns>
     public async Sliced<bool> Delete(ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
@@ -108,16 +109,15 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
             await slicer.Visit(slice.ByteCount);
         }
 
-        if (tree.Type == DataType.Document)
+        if (TypeDefinition.Of(tree.Type).Sweeper is { } sweeper)
         {
-            var orphans = new Orphans(tree, table, CompleteSince, DocumentRules);
-            await orphans.Find(slicer);
-            var sweeps = orphans is { MustWait: false, Dots.Count: > 0 } && isUndamaged is not null && await isUndamaged();
-            isOpen |= orphans.Dots.Count > 0 && !sweeps;
+            var leftovers = await sweeper.Find(tree, table, this, slicer);
+            var sweeps = leftovers is { MustWait: false, Dots.Count: > 0 } && isUndamaged is not null && await isUndamaged();
+            isOpen |= leftovers.Dots.Count > 0 && !sweeps;
             if (sweeps)
             {
                 left ??= new DotBitmap();
-                foreach (var (slot, counter) in orphans.Dots) left.Add(slot, counter);
+                foreach (var (slot, counter) in leftovers.Dots) left.Add(slot, counter);
             }
         }
 
@@ -138,8 +138,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 var stays = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload) || ItemPath.IsAlias(item.Path);
                 if (stays) isWhole = false;
                 else dots.Add(item.Slot, item.Counter);
-                if (!DocumentPath.MayHaveOwners(item.Path)) continue;
-                foreach (var owner in new DocumentItem(item.Payload).Owners) owners.Add(owner.Dots);
+                TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).AddOwners(item, owners);
             }
 
             await slicer.Visit(slice.ByteCount);

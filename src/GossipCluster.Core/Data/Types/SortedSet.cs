@@ -174,3 +174,34 @@ internal sealed class SortedSetBuilder : ValueBuilder
         return new DataValue.Scores(_members) { Terms = _members.Count == 1 ? _score.Terms() : null, Shares = _shares };
     }
 }
+
+internal sealed class SortedSetType() : TypeDefinition(DataType.SortedSet)
+{
+    public override bool CanBeField => true;
+
+    public override bool HasParts => true;
+
+    public override ValueBuilder NewValue() => new SortedSetBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) => Operation.UpdateSortedSet.Read(ref reader);
+
+    public override async Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer)
+    {
+        foreach (var (name, score) in ((DataValue.Scores)value).Members)
+        {
+            tag = ValueTag.Add(tag, name.Span);
+            tag = ValueTag.Add(tag, BitConverter.DoubleToInt64Bits(score));
+            await slicer.Visit(sizeof(ulong) + name.Length);
+        }
+
+        return tag;
+    }
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) =>
+        node == ItemPath.Presence ? payload : LeadingId(payload);
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) =>
+        (node == ItemPath.Presence && IsEmptyOrId(payload))
+        || (node == ItemPath.Element && Share.IsValid(payload))
+        || (node == ItemPath.Element && WriteId.Skip(payload) is ([1, ..] and { Length: 17 }) or ([2, ..] and { Length: 9 }));
+}

@@ -31,8 +31,7 @@ internal static class ValueReader
         {
             if (!ItemPath.IsOfValue(item.Path)) return false;
 
-            // A document exists only with a marker, which comes before its members.
-            if (DocumentPath.IsInDocument(item.Path) && item.Path[1] > ItemPath.Value) return false;
+            if (!TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).CanMakeKeyExist(item.Path)) return false;
             if (!ItemPath.IsNote(item.Path, item.Payload) && notes?.Has(item) != true) return true;
         }
 
@@ -82,7 +81,7 @@ internal static class ValueReader
     {
         if (notes is not null && notes.Has(item)) return;
         if (item.Payload.IsEmpty && ItemPath.IsNote(item.Path, item.Payload) && !IsOfRegister(item)) return;
-        value ??= DataTypes.NewValue(ItemPath.TypeOf(item.Path[0]));
+        value ??= TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).NewValue();
         value.Take(item.Path[1..], item, table, notes);
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Slicing;
@@ -19,50 +18,23 @@ public static class ValueTag
 
     internal static async Sliced<ulong> Of(DataValue value, Slicer slicer)
     {
-        var tag = (ulong)value.Type;
-        switch (value)
-        {
-            case DataValue.Register register:
-                for (var i = 0; i < register.Versions.Count; i++)
-                    tag = Add(Add(tag, register.Versions[i].Timestamp), register.Versions[i].Value.Span);
-                break;
-            case DataValue.Elements elements:
-                foreach (var element in elements.Items)
-                {
-                    tag = Add(tag, element.Span);
-                    await slicer.Visit(sizeof(ulong) + element.Length);
-                }
-
-                break;
-            case DataValue.Scores scores:
-                foreach (var (name, score) in scores.Members)
-                {
-                    tag = Add(Add(tag, name.Span), BitConverter.DoubleToInt64Bits(score));
-                    await slicer.Visit(sizeof(ulong) + name.Length);
-                }
-
-                break;
-            case DataValue.Map map:
-                foreach (var (name, field) in map.Fields)
-                {
-                    tag = Add(Add(tag, name.Bytes.Span), await Of(field, slicer));
-                    await slicer.Visit(Slicer.LookupBytes);
-                }
-
-                break;
-            case DataValue.Document document: tag = Add(tag, document.Json.Span); break;
-            case DataValue.Counter counter: tag = Add(tag, counter.Sum); break;
-            case DataValue.Flag flag: tag = Add(tag, flag.Enabled ? 1 : 0); break;
-            case DataValue.Hll hll: tag = Add(tag, hll.Estimate); break;
-            case DataValue.Limit limit: tag = Add(tag, limit.Remaining); break;
-            default: throw new UnreachableException($"No tag for type {value.Type}.");
-        }
-
+        var tag = await TypeDefinition.Of(value.Type).AddToTag((ulong)value.Type, value, slicer);
         return Math.Max(tag, Any + 1);
     }
 
-    private static ulong Add(ulong tag, ReadOnlySpan<byte> bytes) => Add(tag, XxHash3.HashToUInt64(bytes));
+    internal static async Sliced<ulong> Add(ulong tag, DataValue.Elements elements, Slicer slicer)
+    {
+        foreach (var element in elements.Items)
+        {
+            tag = Add(tag, element.Span);
+            await slicer.Visit(sizeof(ulong) + element.Length);
+        }
 
-    private static ulong Add(ulong tag, Int128 number) =>
+        return tag;
+    }
+
+    internal static ulong Add(ulong tag, ReadOnlySpan<byte> bytes) => Add(tag, XxHash3.HashToUInt64(bytes));
+
+    internal static ulong Add(ulong tag, Int128 number) =>
         XxHash3.HashToUInt64(MemoryMarshal.AsBytes<ulong>([tag, (ulong)number, (ulong)(number >> 64)]));
 }

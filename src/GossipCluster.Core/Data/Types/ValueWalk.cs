@@ -24,7 +24,7 @@ internal sealed class ValueWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
 
     protected override bool TryTake(IdRun run)
     {
-        _value ??= DataTypes.NewValue(ItemPath.TypeOf(_root));
+        _value ??= TypeDefinition.Of(ItemPath.TypeOf(_root)).NewValue();
         if (!_value.TryTake(run.First.Path[1..], run)) return false;
         ValidUntil = Math.Min(ValidUntil, run.CountsUntil);
         return true;

@@ -66,7 +66,7 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
     private void ContinueIfDue(HostedReplica hosted)
     {
         var hasBegun = _progress.GetValueOrDefault(hosted)?.Ring == shard.View.Ring.Version;
-        if (hasBegun || !HasEverFinished(hosted) || hosted.Replica.MayHaveLimits) RingOf(hosted);
+        if (hasBegun || !HasEverFinished(hosted) || hosted.Replica.MayNeedCensus) RingOf(hosted);
     }
 
     private void Received(HostedReplica hosted, NodeName from, PeerMessage.StampReply reply)

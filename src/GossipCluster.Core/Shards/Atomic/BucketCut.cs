@@ -16,15 +16,15 @@ namespace GossipCluster.Core.Shards.Atomic;
 /// A sync brings single keys, so it can bring half of a transaction. The clock of a deciding read ends between two transactions, and so
 /// does that of each commit. The replica is whole once it has all of such an <em>end</em>, and no change of the type beyond it.
 /// </remarks>
-internal sealed class BucketCut(ShardContext shard, HostedReplica hosted, KeyRequests requests, BucketRules rules)
+internal sealed class BucketCut(ShardContext shard, HostedReplica hosted, KeyRequests requests)
 {
     private const int EndsMax = 256;
 
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(200);
-    private static readonly Operation Nothing = new Operation.RunInBucket([], Seed: 0, IsTransaction: false) { OnlyReads = true };
+    private static readonly Operation Nothing = new RunInBucket([], Seed: 0, IsTransaction: false) { OnlyReads = true };
 
     private readonly Dictionary<string, Progress> _types = shard.View.AtomicTypes
-        .Where(type => type.N == hosted.Address.N && rules.ExportsWaitForCut)
+        .Where(type => type.N == hosted.Address.N && BucketRules.In(hosted.Replica.Options).ExportsWaitForCut)
         .ToDictionary(type => type.Name, _ => new Progress(), StringComparer.Ordinal);
 
     /// <summary>True if the durable state may be copied now.</summary>

@@ -6,6 +6,7 @@ using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
@@ -29,7 +30,7 @@ internal sealed class ClientCommand(ulong request, WriteCommand write, WriteCont
 }
 
 /// <summary>What a command has done to the drafts.</summary>
-/// <param name="Staged">Its changes and replies, or its error.</param>
+/// <param name="Staged">Its changes and result, or its error.</param>
 /// <param name="Clock">The clock of the drafts afterwards.</param>
 /// <param name="State">The key's state afterwards, if the client wants it.</param>
 internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Record? State)
@@ -42,6 +43,14 @@ internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Re
 
     /// <summary>Why the command was taken back; null if it was not.</summary>
     public RefusalReason? Refusal { get; init; }
+
+    /// <summary>For a write to one key that has just run.</summary>
+    public static async Sliced<DraftResult> Of(Drafts drafts, WriteCommand write, StageResult staged, long now, Slicer slicer)
+    {
+        var clock = drafts.Clock;
+        var returnsState = write.ReturnValue && staged is { Error: null, Result: null };
+        return new DraftResult(staged, clock, returnsState ? await drafts.ValueStateOf(write.Key, now, slicer) : null);
+    }
 }
 
 /// <summary>The command is decided, and so many acceptors have its result.</summary>

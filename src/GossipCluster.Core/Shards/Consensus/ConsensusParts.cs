@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Shards.Consensus;
 /// <summary>The parts of a shard that proposers, acceptors and deciding requests use.</summary>
 internal sealed record ConsensusParts(
     ShardContext Shard, DecidingRules Rules, RunningRequests Running, BallotCensus Census, Voting Voting, Syncs Syncs,
-    RegionWaits RegionWaits, PrimaryRoom Room)
+    RegionWaits RegionWaits, PrimaryRoom Room, IBucketDrafter Buckets)
 {
     /// <summary>False once the client of a command has got an answer, for example after its timeout.</summary>
     public bool IsAwaited(ClientCommand command) => Running[command.Request] is not null;

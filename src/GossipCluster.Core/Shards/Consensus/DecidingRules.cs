@@ -1,4 +1,3 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Paxos;
 
@@ -9,9 +8,6 @@ namespace GossipCluster.Core.Shards.Consensus;
 internal class DecidingRules : DecisionRules
 {
     public static readonly DecidingRules Default = new();
-
-    /// <inheritdoc cref="BucketRules"/>
-    public virtual BucketRules Buckets => BucketRules.Standard;
 
     /// <summary>A key that has expired for one command has expired for all later ones, whatever their clocks say.</summary>
     public virtual bool DeletesExpired => true;

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
@@ -41,20 +40,12 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         routes.On<RegionAnswered>((_, answer) => RequestOf(answer.Request)?.RegionAnswered(answer.Clock));
     }
 
-    public override WriteReply? Refuse(WriteCommand command)
-    {
-        if (command.Deciding == Deciding.Never || command.Type != DataType.Limit) return null;
-        return new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", command.Type));
-    }
-
     public override KeyRequest? Take(RequestParts requestParts, HostedReplica hosted, WriteCommand command)
     {
         if (command.Deciding == Deciding.Never && !IsAtomicChange(command)) return null;
-        if (command.Operation is Operation.SyncDevice sync)
-            command = command with { Operation = sync.Checked(_shard.Options.Replica.Limits) };
 
         var acceptors = SeatOf(hosted, command.Key.Type).Acceptors;
-        return new RunningDecision(requestParts, hosted, WithId(command), acceptors, parts.RegionWaits);
+        return new RunningDecision(requestParts, hosted, Prepared(command), acceptors, parts.RegionWaits);
     }
 
     /// <summary>Keeps every request that decides, until its proposer reports what has become of it.</summary>
@@ -92,7 +83,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override void Ended(KeyRequest request)
     {
         if (request.MayWait) _waits.Remove(request);
-        if (request is { Origin: null, Operation: Operation.RunInBucket { Id: { } id } }) _freeSessions.Push(id.Session);
+        if (request is { Origin: null, Operation: IHasRequestId { Id: { } id } }) _freeSessions.Push(id.Session);
     }
 
     public override void Dropped(HostedReplica standIn) => _seats.Remove(standIn);
@@ -112,8 +103,11 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     public override void Check()
     {
         foreach (var proposer in _busy) proposer.ReportLongBatch();
-        foreach (var replica in _seats.Keys.Select(hosted => hosted.Replica).Where(replica => !replica.Tags.IsEmpty))
-            replica.Tags.DropIdle(replica.Now(), _shard.Memory.IsShort);
+        foreach (var replica in _seats.Keys.Select(hosted => hosted.Replica))
+        {
+            foreach (var derived in replica.Durable.Derived.All) derived.DropIdle(replica.Now(), _shard.Memory.IsShort);
+        }
+
         foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol is { IsPrimary: true, Commit.IsPaused: false }))
         {
             foreach (var ballot in hosted.Replica.Ballots.All) ClearSlot(hosted, ballot);
@@ -121,8 +115,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     }
 
     /// <summary>A plain write would merge with half of a transaction. A write without effect only brings a key to more nodes.</summary>
-    private static bool IsAtomicChange(WriteCommand command) =>
-        command.Operation is Operation.OnBucket || (command.Key.IsAtomic && command.Operation.WithoutConditions() is not null);
+    private static bool IsAtomicChange(WriteCommand command) => command.Key.IsAtomic && command.Operation.WithoutConditions() is not null;
 
     private static void Receive(Seat seat, NodeName from, VoteRequest request)
     {
@@ -130,12 +123,16 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         else seat.Acceptor.Answer(from, request);
     }
 
-    /// <summary>Redis clients have no idempotency keys, and many workers exit at an error. With an id, a request can be repeated.</summary>
-    private WriteCommand WithId(WriteCommand command)
+    private WriteCommand Prepared(WriteCommand command)
     {
-        if (command.Operation is not Operation.RunInBucket { OnlyReads: false, Id: null } run) return command;
-        var session = _freeSessions.TryPop(out var free) ? free : _shard.Random();
-        return command with { Operation = run with { Id = new RequestId(session, _shard.NextNumber(), IsRepeat: false) } };
+        var operation = command.Operation.Checked(_shard.Options.Replica.Limits);
+        if (operation is IHasRequestId { Id: null } unnamed && !operation.IsRead)
+        {
+            var session = _freeSessions.TryPop(out var free) ? free : _shard.Random();
+            operation = unnamed.WithId(new RequestId(session, _shard.NextNumber(), IsRepeat: false));
+        }
+
+        return ReferenceEquals(operation, command.Operation) ? command : command with { Operation = operation };
     }
 
     private void Answer(Chosen chosen)

@@ -1,14 +1,10 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
-using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Consensus;
@@ -29,9 +25,6 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
     private readonly Drafts _drafts = hosted.Replica.NewDrafts(id);
 
     public ReplicaId Id => id;
-
-    /// <summary>A large change may take memory that is kept free for others, because it is brief and usually deletes.</summary>
-    private long FreeBytes => _shard.Memory.LimitBytes - (_shard.Memory.LimitBytes / 16) - _shard.Memory.UsedBytes;
 
     public void ForgetIdle() => _drafts.ForgetIdle();
 
@@ -71,21 +64,19 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         return new DraftedBatch(commands[..count], proposal);
     }
 
-    private static long BytesOf(DraftResult result) =>
-        (result.State?.Bytes.Length ?? 0) + (result.Staged.Replies?.Sum(reply => reply.Size) ?? 0);
+    private static long BytesOf(DraftResult result) => (result.State?.Bytes.Length ?? 0) + (result.Staged.Result?.Size ?? 0);
 
     /// <summary>A command can only wait for changes of later batches. So it does not wait for a key that this batch changes.</summary>
-    /// <remarks>The request of a device runs again here, because an empty reply would cost the device a round trip.</remarks>
     private static void EndWaitsFor(List<Delta> deltas, List<ClientCommand> commands)
     {
         HashSet<Key>? changed = null;
         foreach (var command in commands.Where(command => command.Result.Awaited is not null))
         {
-            changed ??= [.. deltas.Select(delta => delta.Key), .. deltas.Select(delta => delta.Key.SharedBucket).OfType<Key>()];
+            changed ??= [.. deltas.Select(delta => delta.Key), .. deltas.Select(delta => delta.Key.AtomicBucket).OfType<Key>()];
             if (!changed.Overlaps(command.Result.Awaited!)) continue;
 
-            var isOfDevice = command.Write.Operation is Operation.SyncDevice;
-            command.Result = isOfDevice ? command.Result with { IsOutdated = true } : command.Result with { Awaited = null };
+            var runsAgain = command.Write.Operation.Patience.RunsAgain;
+            command.Result = runsAgain ? command.Result with { IsOutdated = true } : command.Result with { Awaited = null };
         }
     }
 
@@ -101,52 +92,9 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             return new DraftResult(new StageResult(null, expired, null), _drafts.Clock, State: null);
         }
 
-        if (!write.Key.IsAtomic)
-        {
-            var staged = await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer);
-            return await ResultOf(write, staged, now, slicer);
-        }
+        if (write.Key.IsAtomic) return await parts.Buckets.Run(hosted, _drafts, write, context, slicer);
 
-        var bucket = new BucketDraft(_drafts, write.Key, context, FreeBytes, slicer)
-        {
-            Rules = parts.Rules.Buckets,
-            RetryWindow = _shard.View.RetryWindow,
-            Reaches = _shard.Reaches,
-        };
-        if (write.Operation is Operation.OnDevices forDevices) return await RunForDevices(bucket, forDevices);
-
-        var result = await RunIn(bucket, write);
-        await WaitingMoves.Serve(bucket);
-        return result;
-    }
-
-    /// <summary>If only this node lacks memory, the next one can propose the request.</summary>
-    private async Sliced<DraftResult> RunForDevices(BucketDraft bucket, Operation.OnDevices operation)
-    {
-        var needsFull = parts.Room.NeedsFull(hosted);
-        var room = new DeviceRoom(ForMark: !needsFull && !_shard.Memory.IsFull, ForIndex: !_shard.Memory.IsExhausted);
-        var staged = await DeviceRunner.Run(bucket, operation, room);
-        return bucket.LacksMemory && !needsFull
-            ? new DraftResult { Refusal = RefusalReason.NotSynced }
-            : new DraftResult(staged, _drafts.Clock, State: null) { Awaited = bucket.Awaited };
-    }
-
-    private async Sliced<DraftResult> RunIn(BucketDraft bucket, WriteCommand write)
-    {
-        if (write.Operation is Operation.OnBucket operation)
-        {
-            var result = new DraftResult(await BucketRunner.Run(bucket, operation), _drafts.Clock, State: null);
-            return result with { Awaited = bucket.Awaited?.Select(_drafts.HomeOf).ToArray() };
-        }
-
-        var staged = await bucket.Run(write.Type, write.Key, write.Operation, bucket.Context);
-        return await ResultOf(write, staged, bucket.Now, bucket.Slicer);
-    }
-
-    private async Sliced<DraftResult> ResultOf(WriteCommand write, StageResult staged, long now, Slicer slicer)
-    {
-        var clock = _drafts.Clock;
-        var returnsState = write.ReturnValue && staged is { Error: null, Replies: null };
-        return new DraftResult(staged, clock, returnsState ? await _drafts.ValueStateOf(write.Key, now, slicer) : null);
+        var staged = await _drafts.Run(write.Type, write.Key, write.Operation, context, slicer);
+        return await DraftResult.Of(_drafts, write, staged, now, slicer);
     }
 }

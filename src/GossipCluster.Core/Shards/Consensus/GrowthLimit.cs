@@ -38,20 +38,11 @@ internal sealed class GrowthLimit(Drafts drafts, Replica replica, bool hasReserv
         var keys = drafts.Deltas.Skip(start.DeltaCount).Select(delta => delta.Key).Where(key => !key.IsHidden).ToHashSet();
         var growths = keys.Select(key => (long)drafts.BytesOf(key) - SizeBefore(key)).ToList();
         var bytesMax = hasReserve && growths.Exists(bytes => bytes < 0) ? MoveBytesMax : RoundingBytes;
-        if (growths.Sum() > bytesMax && (MemoryUse.Grows(operation) || HasScript(operation))) return false;
+        if (growths.Sum() > bytesMax && (operation.AddsData || operation.HasUnknownEffect)) return false;
 
         foreach (var key in keys) _sizes[key] = drafts.BytesOf(key);
         return true;
     }
-
-    private static bool HasScript(Operation operation) => operation switch
-    {
-        Operation.RunCommands run => run.Commands.Any(IsScript),
-        Operation.RunInBucket run => run.Commands.Any(IsScript),
-        _ => false,
-    };
-
-    private static bool IsScript(IReadOnlyList<ReadOnlyMemory<byte>> words) => words is [var name, ..] && name.Span.StartsWith("EVAL."u8);
 
     private int SizeBefore(Key key) => _sizes.TryGetValue(key, out var bytes) ? bytes : replica.Durable.TreeOf(key).ByteCount;
 }

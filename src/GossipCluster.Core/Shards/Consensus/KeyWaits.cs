@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
-/// <summary>The reads that wait on their proposer's node for a change of some keys, for blocking commands and devices.</summary>
+/// <summary>The reads that wait on their proposer's node for a change of some keys.</summary>
 internal sealed class KeyWaits
 {
     private readonly Dictionary<Key, HashSet<RunningDecision>> _byKey = [];
@@ -27,7 +27,7 @@ internal sealed class KeyWaits
         foreach (var key in batch.ChangedKeys)
         {
             Wake(key);
-            if (key.SharedBucket is { } bucket) Wake(bucket);
+            if (key.AtomicBucket is { } bucket) Wake(bucket);
         }
     }
 

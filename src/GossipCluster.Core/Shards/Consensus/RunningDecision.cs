@@ -48,9 +48,9 @@ internal sealed class RunningDecision(
     private bool MayBeApplied =>
         _isInDoubt || _submitted is { IsProposed: true } || (_asked is { } node && node != Shard.Self && !OnlyReads);
 
-    private bool OnlyReads => Operation is Operation.RunCommands { OnlyReads: true } or Operation.OnBucket { OnlyReads: true };
+    private bool OnlyReads => Operation.IsRead;
 
-    private TimeSpan Patience => (Operation as Operation.OnBucket)?.Patience ?? TimeSpan.Zero;
+    private TimeSpan Patience => Operation.Patience.ForChange;
 
     /// <summary>A plain pop takes its element before others have a copy. If it must then fail without them, the element is lost.</summary>
     private bool MayRunPlain => Command.Deciding == Deciding.IfPossible && !NeedsOtherCopies;
@@ -92,7 +92,7 @@ internal sealed class RunningDecision(
         var wantsMore = wanted > copies || NeedsMoreThanMajority;
 
         _result = result;
-        Replies = result.Staged.Replies;
+        Result = result.Staged.Result;
         if (result.Staged.Error is { } error) Refuse(error);
         else if (wantsMore && MayBeApplied) MakePlain(new(Key, Command.Type, Unchanged, quorum) { TimeToLive = null }, this);
         else Succeed(copies, isShort: false);
@@ -139,7 +139,7 @@ internal sealed class RunningDecision(
         _isInDoubt = MayBeApplied;
         _asked = null;
         _submitted = null;
-        var takesEffectOnce = Origin is null && Operation is Operation.RunInBucket { Id: not null };
+        var takesEffectOnce = Origin is null && Operation is IHasRequestId { Id: not null };
         var mayRepeat = takesEffectOnce && Attempts.AfterDoubt(Shard.Now, EndsAt) is not null;
         if (!_isInDoubt) RetryLater(RefusalReason.Busy);
         else if (mayRepeat) Shard.Enqueue(Hosted.Address, new AttemptLost(this));
@@ -150,8 +150,8 @@ internal sealed class RunningDecision(
     public void Repeat()
     {
         if (Phase == RequestPhase.Ended) return;
-        var run = (Operation.RunInBucket)Operation;
-        Renumber(Command with { Operation = run with { Id = run.Id!.Value with { IsRepeat = true } } });
+        var named = (IHasRequestId)Operation;
+        Renumber(Command with { Operation = named.WithId(named.Id!.Value with { IsRepeat = true }) });
         _refusals = null;
         _retryAt = Shard.Now;
     }
@@ -165,7 +165,7 @@ internal sealed class RunningDecision(
 
     protected override void Coordinate()
     {
-        if (Operation is Operation.RunCommands)
+        if (Operation.SeesOwnRegion)
         {
             if (regionWaits.AreChangesCrossing(Hosted, Prerequisite.Clock, StartedAt, EndsAt))
             {
@@ -191,7 +191,7 @@ internal sealed class RunningDecision(
             return;
         }
 
-        _awaitsRegion = Operation is Operation.RunCommands && TryAwaitRegion(result: null);
+        _awaitsRegion = Operation.SeesOwnRegion && TryAwaitRegion(result: null);
         if (!_awaitsRegion) Route();
     }
 
@@ -327,8 +327,8 @@ internal sealed class RunningDecision(
         End(result.Outcome);
         Relayed = result;
         var written = (WriteReply.Written)WriteReplies.For(this, result.Outcome, Shard);
-        if (Origin is not null && Replies is null) Reply(result);
-        else if (Origin is not null) RelayReplies(result.Outcome, result.Clock);
+        if (Origin is not null && Result is null) Reply(result);
+        else if (Origin is not null) RelayResult(result.Outcome, result.Clock);
         else if (result.State is { } state) Parts.Work.StartRead(slicer => ReplyWithValue(written, state, slicer), state.Bytes.Length);
         else Reply(written);
     }

@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
@@ -65,8 +64,8 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
         };
     }
 
-    /// <summary>The result of forwarded commands that have run.</summary>
-    public sealed record RelayedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, IReadOnlyList<RedisReply> Replies) : CoordinationMessage(Call);
+    /// <summary>The result of a forwarded operation that has run.</summary>
+    public sealed record RelayedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, OperationResult Result) : CoordinationMessage(Call);
 
     /// <summary>Replies in which every error is one for the client, and none is <see cref="RoomAsText"/>.</summary>
     public sealed record TypedReplies(RelayedReplies Answer) : CoordinationMessage(Answer.Call);
@@ -88,7 +87,7 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
     /// </summary>
     public sealed record NotTaken(ulong Call, RefusalReason Reason) : CoordinationMessage(Call);
 
-    /// <summary>To the node that forwarded Redis commands: their replica is busy with long work, so wait longer. No answer.</summary>
+    /// <summary>To the node that forwarded a request: its replica is busy with long work, so wait longer. No answer.</summary>
     /// <param name="Call">From the request.</param>
     /// <param name="Left">The time that the commands now have left.</param>
     public sealed record Extended(ulong Call, TimeSpan Left) : CoordinationMessage(Call);

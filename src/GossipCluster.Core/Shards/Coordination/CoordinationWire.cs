@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
@@ -75,8 +74,8 @@ public static class CoordinationWire
         m => (m.Call, m.Digest, m.HasDatum, m.Behind, m.State, m.Clock, m.IdCompactions));
 
     private static readonly Form<RelayedReplies> Replies = Fields(
-        Varint, Outcome, DotSet.Form, ListOf(RedisReply.Form),
-        (call, outcome, clock, replies) => new RelayedReplies(call, outcome, clock, replies), m => (m.Call, m.Outcome, m.Clock, m.Replies));
+        Varint, Outcome, DotSet.Form, EncodedResult.Form,
+        (call, outcome, clock, result) => new RelayedReplies(call, outcome, clock, result), m => (m.Call, m.Outcome, m.Clock, m.Result));
 
     private static readonly Form<(WriteId? Id, TimeToLive? TimeToLive)> IdAndTime =
         Fields(OptionalValue(WriteId.Form), OptionalValue(TimeToLive.Form), (id, timeToLive) => (id, timeToLive), more => more);

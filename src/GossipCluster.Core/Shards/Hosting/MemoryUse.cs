@@ -1,4 +1,3 @@
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Shards.Hosting;
@@ -33,14 +32,6 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     /// <summary>True from 95 % on. The node votes only for removes, whatever the proposer has checked.</summary>
     public bool IsCritical => UsedBytes + MarginBytes > 0.95 * LimitBytes;
 
-    /// <summary>True if an operation can add data. False for a script, whose effect is known only after it has run.</summary>
-    public static bool Grows(Operation operation) => operation switch
-    {
-        Operation.RunCommands run => run.Commands.Any(words => words is [var name, ..] && KeyCommand.Find(name.Span) is { Grows: true }),
-        Operation.OnBucket several => several.Grows,
-        _ => operation is not (Operation.Delete or { OnlyRemoves: true }),
-    };
-
     /// <summary>True if another node must coordinate an operation that was forwarded here.</summary>
-    internal bool Refuses(Operation operation) => IsFull && Grows(operation);
+    internal bool Refuses(Operation operation) => IsFull && operation.AddsData;
 }

@@ -5,7 +5,7 @@ namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>Knows which primaries of a replica are full, and tells them when this node is (docs/design.md#0062).</summary>
 /// <remarks>
-/// Votes and Redis commands need a majority with the same changes. So a partition stops growing when a majority is full, and the full
+/// Votes and barriers need a majority with the same changes. So a partition stops growing when a majority is full, and the full
 /// primaries use a reserve for the few changes that they still lack.
 /// </remarks>
 internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) : ShardPart

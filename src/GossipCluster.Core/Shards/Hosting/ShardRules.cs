@@ -75,7 +75,7 @@ internal class ShardRules
     public virtual bool IsBehind(ReplicaProtocol protocol, long requestRingVersion) =>
         !(protocol.IsPrimary && protocol.Role.IsUpToDate && protocol.Watermarks.RingVersion == requestRingVersion);
 
-    /// <summary>Redis commands run only on a replica that has everything that a read quorum has.</summary>
+    /// <summary>An operation with a barrier runs only on a replica that has everything that a read quorum has.</summary>
     public virtual DotSet ClockBeforeCommands(DotSet ofQuorum) => ofQuorum;
 
     /// <summary>A read runs right after its barrier only if the replica has all that the barrier found.</summary>

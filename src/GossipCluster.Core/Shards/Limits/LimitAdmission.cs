@@ -15,17 +15,26 @@ internal sealed class LimitAdmission(ShardContext shard, Tenures tenures, Escrow
         "The limit was not changed: this node has never reached its other seeds, which may have sold the stock. "
         + "Start them, or start this node without other seeds if it is the only one.", WriteReplies.RetryAfter);
 
+    private static readonly WriteReply NeverDecides =
+        new WriteReply.Refused(new(OperationProblem.WrongType, "Limits take no conditions. They never oversell.", DataType.Limit));
+
     // For each admitted write: the terms on which this node may use rights, or null if it may not.
     private readonly Dictionary<KeyRequest, Tenure?> _tenures = [];
 
-    public override WriteReply? Refuse(WriteCommand command) => NeedsState(command) && shard.IsProvisional ? Provisional : null;
+    public override WriteReply? Refuse(WriteCommand command)
+    {
+        if (command is { Type: DataType.Limit, Deciding: not Deciding.Never }) return NeverDecides;
+        return NeedsState(command) && shard.IsProvisional ? Provisional : null;
+    }
 
     /// <summary>A decrement needs two disks. A delete or a touch needs a majority, so that nobody gets rights to an ended limit.</summary>
     public override void Plan(WriteCommand command, ref WriteQuorum quorum, ref WriteOptions options)
     {
         if (command.Type != DataType.Limit) return;
         var list = shard.View.Ring.PreferenceList(shard.View.Ring.PartitionOf(command.Key.PlacementHash));
-        options = options with { NeedsState = NeedsState(command) };
+
+        // If one node has taken the last stock, a second coordinator would refuse the same sale.
+        options = options with { NeedsState = NeedsState(command), Repeatable = options.Repeatable && command.Operation.Takes == 0 };
         if (command.Operation is not Operation.ChangeLimit) quorum = RegionQuorums.WithMajorityOfAll(list, shard.Self, quorum);
         else if (command.Operation.Takes > 0) quorum = RegionQuorums.WithDisks(list, shard.Self, quorum, shard.Rules.CopiesOfDecrement);
     }
@@ -74,6 +83,9 @@ internal sealed class LimitAdmission(ShardContext shard, Tenures tenures, Escrow
 
     public override bool Counts(KeyRequest write, Stamp peer) =>
         write.Operation.Takes == 0 || shard.Rules.CountsForDecrement(peer.RingVersion, TenureOf(write)?.Ring);
+
+    public override WriteReply? Explain(KeyRequest request, WriteOutcome failure) =>
+        request.Command.Type == DataType.Limit ? LimitRefusals.For(request, failure, shard) : null;
 
     public override void Ended(KeyRequest request)
     {

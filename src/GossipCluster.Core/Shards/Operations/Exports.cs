@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Paxos;
@@ -35,9 +34,7 @@ public sealed record ExportPart(
 /// An export first asks every reachable member what it has of the partition, and begins when this replica has all of it. The state is frozen then, and
 /// sent in parts while the replica continues to change.
 /// </remarks>
-internal sealed class Exports(
-    ShardContext shard, HostedReplicas replicas, SlicedWork work, Syncs syncs, KeyRequests requests, BucketRules rules)
-    : ShardPart
+internal sealed class Exports(ShardContext shard, HostedReplicas replicas, SlicedWork work, Syncs syncs, KeyRequests requests) : ShardPart
 {
     /// <summary>How many exports a shard runs at once, at most. Each keeps old items in memory.</summary>
     public const int CountMax = 4;
@@ -65,7 +62,7 @@ internal sealed class Exports(
 
         var question = new CoordinationMessage.ClockRequest(shard.NextNumber());
         var clocks = new Round(shard, hosted.Protocol.Role.OtherMembers, ClockTerms, node => shard.Effects.Send(node, address, question));
-        var cut = new BucketCut(shard, hosted, requests, rules);
+        var cut = new BucketCut(shard, hosted, requests);
         var export = new Export(question.Call, request, hosted, known, clocks, cut) { EndsAt = shard.Now + CatchUpPatience };
         foreach (var compaction in hosted.Replica.Compactions.All()) export.Names.TryLearn(compaction, out _);
         _exports.Add(export.Number, export);

@@ -1,6 +1,8 @@
 using System.Text;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Slicing;
@@ -20,9 +22,9 @@ internal sealed class IndexSurvey(EntrySize report)
 
     public async Sliced Visit(Replica replica, Slicer slicer)
     {
-        foreach (var (key, bytes) in replica.MemberIndexSizes) report(key.Flat, bytes);
-        await replica.Tags.Measure(report, slicer);
-        foreach (var index in replica.Durable.Indexes)
+        foreach (var (key, bytes) in replica.Workspaces.Find<CommandRunner>()?.MeasureIndexes() ?? []) report(key.Flat, bytes);
+        if (replica.Durable.Derived.Find<TagIndexes>() is { } tags) await tags.Measure(report, slicer);
+        foreach (var index in ReplicaIndexes.Of(replica.Durable))
         {
             var writer = new WireWriter();
             writer.WritePrefixed(Encoding.UTF8.GetBytes(index.Definition.Type));

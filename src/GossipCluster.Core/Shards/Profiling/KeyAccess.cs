@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
@@ -28,11 +29,11 @@ internal readonly record struct KeyAccess(Key Key, string Command, bool IsRead)
     /// <summary>The commands of a request. A read over HTTP has no operation.</summary>
     public static IEnumerable<KeyAccess> AllOf(Key key, Operation? operation) => operation switch
     {
-        Operation.RunCommands run => run.Commands.Where(IsOfClient).Select(words => OnKey(key, words)),
-        Operation.RunInBucket run => run.Commands.Where(IsOfClient).Select(words => InBucket(key, words)),
-        Operation.AtomicBatch batch => OfSteps(key, batch.Steps),
-        Operation.SyncDevice { OnlyReads: false } sync => sync.Changes.SelectMany(change => OfSteps(key, change.Steps)),
-        Operation.OnDevices { OnlyReads: true } => [OverHttp(key, operation: null)],
+        RunCommands run => run.Commands.Where(IsOfClient).Select(words => OnKey(key, words)),
+        RunInBucket run => run.Commands.Where(IsOfClient).Select(words => InBucket(key, words)),
+        AtomicBatch batch => OfSteps(key, batch.Steps),
+        SyncDevice { OnlyReads: false } sync => sync.Changes.SelectMany(change => OfSteps(key, change.Steps)),
+        OnDevices { OnlyReads: true } => [OverHttp(key, operation: null)],
         _ => [OverHttp(key, operation)],
     };
 

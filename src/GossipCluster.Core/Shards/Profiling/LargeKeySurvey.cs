@@ -1,8 +1,7 @@
 using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Profiling;
@@ -35,7 +34,7 @@ internal sealed class LargeKeySurvey(Replica replica, Key key)
         var name = Aliases.NameOf(key, _tree);
         List<CapacityUse> uses =
         [
-            new(Capacity.KeyBytes, _tree.ByteCount, key.IsOfRedis ? _limits.RedisKeyBytesMax : _limits.KeyBytesMax, name),
+            new(Capacity.KeyBytes, _tree.ByteCount, _limits.BytesMaxOf(key, _tree.Type), name),
             new(Capacity.ValueBytes, _largestValue.Bytes, _limits.RegisterBytesMax, name, _largestValue.Pointer),
         ];
 

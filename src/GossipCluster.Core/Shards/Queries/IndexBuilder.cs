@@ -46,7 +46,7 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
     public override void Durable(HostedReplica hosted, Batch batch)
     {
         // A transfer or an id compaction may have reset the indexes.
-        if (batch.IsAlone && hosted.Replica.Durable.Indexes.Length > 0) Start();
+        if (batch.IsAlone && ReplicaIndexes.Of(hosted.Replica.Durable).Length > 0) Start();
     }
 
     public override void Check()
@@ -56,7 +56,7 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
 
     private static ReplicaIndex? Existing(HostedReplica hosted, IndexDefinition definition)
     {
-        foreach (var index in hosted.Replica.Durable.Indexes)
+        foreach (var index in ReplicaIndexes.Of(hosted.Replica.Durable))
         {
             if (index.Definition == definition) return index;
         }
@@ -70,12 +70,12 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
         Start();
     }
 
-    private void Declare(HostedReplica hosted) => hosted.Replica.Durable.Indexes =
+    private void Declare(HostedReplica hosted) => ReplicaIndexes.Declare(hosted.Replica.Durable,
     [
         .. from definition in shard.View.Indexes
            where definition.N == hosted.Address.N
            select Existing(hosted, definition) ?? new ReplicaIndex(definition, hosted.Replica.Table, shard.Rules.Indexes),
-    ];
+    ]);
 
     private void Start()
     {
@@ -109,5 +109,5 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
     }
 
     private ReplicaIndex? Unbuilt(HostedReplica hosted) =>
-        Array.Find(hosted.Replica.Durable.Indexes, index => !index.IsBuilt && HasRoomFor(index.Definition));
+        Array.Find(ReplicaIndexes.Of(hosted.Replica.Durable), index => !index.IsBuilt && HasRoomFor(index.Definition));
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -79,7 +80,7 @@ public sealed class QueryFilter
     internal IEnumerable<byte[]> PositionsOf(Key key, DataValue value)
     {
         if (_member is null) return Contains(key.NameBytes) ? [PositionOfName(key.NameBytes)] : [];
-        if (value is not DataValue.Document document) return [];
+        if (value is not DocumentValue document) return [];
 
         var values = _member.ValuesIn(document.Json.Span).Select(one => IndexValue.In(Times, one)).OfType<byte[]>();
         return values.Where(one => Contains(one)).Select(one => IndexPosition.Of(one, key.NameBytes));

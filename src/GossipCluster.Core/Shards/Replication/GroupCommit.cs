@@ -1,7 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Replication;
@@ -125,8 +125,8 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     }
 
     /// <summary>Reports a local write once everything that is staged is durable.</summary>
-    public void ReportWhenDurable(ulong op, Delta? delta, IReadOnlyList<RedisReply>? replies, bool isIdDropped = false) =>
-        Hold(new Answer { Op = op, Delta = delta, Replies = replies, IsIdDropped = isIdDropped });
+    public void ReportWhenDurable(ulong op, Delta? delta, OperationResult? result, bool isIdDropped = false) =>
+        Hold(new Answer { Op = op, Delta = delta, Result = result, IsIdDropped = isIdDropped });
 
     /// <summary>Answers a peer's writes once everything that is staged is durable.</summary>
     public void AcknowledgeWhenDurable(NodeName peer, PeerMessage.Copies copies, bool counts) => Hold(copies is PeerMessage.Replicate one
@@ -214,7 +214,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
         {
             if (answer.Delta is not { } delta) continue;
             writes ??= new List<StagedWrite>(_answers.Count);
-            writes.Add(new StagedWrite(answer.Op, delta, answer.Replies, answer.IsIdDropped));
+            writes.Add(new StagedWrite(answer.Op, delta, answer.Result, answer.IsIdDropped));
         }
 
         if (writes is not null) host.Report(new ReplicaEffect.Sealed(batch, writes));
@@ -253,7 +253,7 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     {
         if (answer.Then is { } then) then();
         else if (answer.Peer is not { } peer)
-            host.Report(new ReplicaEffect.Committed(answer.Op, answer.Delta, answer.Replies, answer.IsIdDropped));
+            host.Report(new ReplicaEffect.Committed(answer.Op, answer.Delta, answer.Result, answer.IsIdDropped));
         else if (answer.Ops is null) host.Send(peer, new PeerMessage.Replicated(answer.Op, answer.Counts, Stamp));
         else if (answer.Counts) host.Send(peer, new PeerMessage.ReplicatedAll(answer.Ops, Stamp));
         else foreach (var op in answer.Ops) host.Send(peer, new PeerMessage.Replicated(op, Counts: false, Stamp));
@@ -261,6 +261,6 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
 
     /// <summary>What waits for a batch: a local write, writes of a peer, or <paramref name="Then"/>. Writes need no closure.</summary>
     private readonly record struct Answer(
-        long Batch, ulong Op, Delta? Delta, IReadOnlyList<RedisReply>? Replies, NodeName? Peer, IReadOnlyList<ulong>? Ops, bool Counts,
+        long Batch, ulong Op, Delta? Delta, OperationResult? Result, NodeName? Peer, IReadOnlyList<ulong>? Ops, bool Counts,
         bool IsIdDropped, Action? Then);
 }

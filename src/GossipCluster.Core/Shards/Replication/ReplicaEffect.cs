@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 
@@ -10,7 +9,7 @@ namespace GossipCluster.Core.Shards.Replication;
 internal abstract record ShardEffect;
 
 /// <summary>A local write that is not durable yet. For the parameters see <see cref="ReplicaEffect.Committed"/>.</summary>
-internal readonly record struct StagedWrite(ulong Op, Delta Delta, IReadOnlyList<RedisReply>? Replies, bool IsIdDropped);
+internal readonly record struct StagedWrite(ulong Op, Delta Delta, OperationResult? Result, bool IsIdDropped);
 
 /// <summary>An effect of <see cref="ReplicaProtocol"/>. A closed set.</summary>
 internal abstract record ReplicaEffect : ShardEffect
@@ -31,9 +30,9 @@ internal abstract record ReplicaEffect : ShardEffect
     /// <summary>A local write is durable here.</summary>
     /// <param name="Op">The write.</param>
     /// <param name="Delta">The delta to replicate; null if the requested state already existed. That state is replicated then.</param>
-    /// <param name="Replies">See <see cref="StageResult.Replies"/>.</param>
+    /// <param name="Result">See <see cref="StageResult.Result"/>.</param>
     /// <param name="IsIdDropped">See <see cref="StageResult.IsIdDropped"/>.</param>
-    public sealed record Committed(ulong Op, Delta? Delta, IReadOnlyList<RedisReply>? Replies, bool IsIdDropped = false) : ReplicaEffect;
+    public sealed record Committed(ulong Op, Delta? Delta, OperationResult? Result, bool IsIdDropped = false) : ReplicaEffect;
 
     /// <summary>Writes are durable on a peer. For <paramref name="Counts"/>, see <see cref="PeerMessage.Replicated"/>.</summary>
     public sealed record Acknowledged(IReadOnlyList<ulong> Ops, NodeName Peer, bool Counts, Stamp Stamp) : ReplicaEffect;

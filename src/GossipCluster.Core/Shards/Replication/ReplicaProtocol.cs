@@ -104,9 +104,9 @@ internal sealed class ReplicaProtocol
         else _host.Report(new ReplicaEffect.Refused(op, LacksQuorum));
     }
 
-    /// <summary>Runs Redis commands that change nothing on the durable state.</summary>
-    public Sliced<StageResult> Read(Key key, Operation.RunCommands commands, in WriteContext context, Slicer slicer) =>
-        Replica.RunReads(key, commands, InRole(context), slicer);
+    /// <summary>Runs a procedure that changes nothing on the durable state.</summary>
+    public Sliced<StageResult> Read(Key key, Procedure procedure, in WriteContext context, Slicer slicer) =>
+        Replica.RunReads(key, procedure, InRole(context), slicer);
 
     /// <summary>Sends a durable write to a peer, with the earlier writes to its key that the peer may lack.</summary>
     /// <param name="peer">The peer.</param>
@@ -293,7 +293,7 @@ internal sealed class ReplicaProtocol
     private static void Report((ReplicaProtocol Protocol, ulong Op) write, StageResult result)
     {
         if (result.Error is { } error) write.Protocol._host.Report(new ReplicaEffect.Refused(write.Op, error));
-        else write.Protocol.Commit.ReportWhenDurable(write.Op, result.Delta, result.Replies, result.IsIdDropped);
+        else write.Protocol.Commit.ReportWhenDurable(write.Op, result.Delta, result.Result, result.IsIdDropped);
     }
 
     private static void Acknowledge((GroupCommit Commit, NodeName From, PeerMessage.Copies Message) copy, (bool, bool IsAccepted) staged) =>

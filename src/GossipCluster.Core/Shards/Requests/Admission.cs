@@ -39,6 +39,9 @@ internal abstract class Admission : ShardPart
     /// <summary>False if the copy on a peer with this stamp must not count.</summary>
     public virtual bool Counts(KeyRequest write, Stamp peer) => true;
 
+    /// <summary>The reply for a failure that this kind has caused; null for the usual reply.</summary>
+    public virtual WriteReply? Explain(KeyRequest request, WriteOutcome failure) => null;
+
     /// <summary>A request has ended, so what this kind has recorded about it can go.</summary>
     public virtual void Ended(KeyRequest request)
     {

@@ -7,7 +7,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Redis commands that change nothing: admit, run on the durable state of one replica, answer.</summary>
+/// <summary>A <see cref="Procedure"/> that changes nothing: admit, run on the durable state of one replica, answer.</summary>
 internal sealed class CommandRead : KeyRequest
 {
     public static readonly WriteOutcome Done = new WriteOutcome.Written(0, 0, 0, Short: false);
@@ -117,11 +117,11 @@ internal sealed class CommandRead : KeyRequest
         }
     }
 
-    private Sliced<StageResult> Read(Slicer slicer) => Hosted.Protocol.Read(Key, (Operation.RunCommands)Operation, ContextNow(), slicer);
+    private Sliced<StageResult> Read(Slicer slicer) => Hosted.Protocol.Read(Key, (Procedure)Operation, ContextNow(), slicer);
 
     private void Finish(StageResult result)
     {
-        Replies = result.Replies;
+        Result = result.Result;
         if (result.Error is { } error) RefusedHere(error);
         else Answer(Done);
     }

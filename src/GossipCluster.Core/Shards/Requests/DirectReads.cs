@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
@@ -6,7 +7,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Answers the plain Redis reads that need only a barrier. That costs less than a <see cref="CommandRead"/> for each.</summary>
+/// <summary>Answers the procedures that only read and need only a barrier. That costs less than a request for each.</summary>
 /// <remarks>A read that needs anything else becomes a <see cref="CommandRead"/>, and keeps the result of its barrier.</remarks>
 internal sealed class DirectReads(
     ShardContext shard, HostedReplicas replicas, ReadBarriers barriers, KeyRequests requests, RepairPacing pacing) : ShardPart, IHasRequests
@@ -20,11 +21,11 @@ internal sealed class DirectReads(
     /// <summary>Returns false if the command must start as a <see cref="KeyRequest"/>.</summary>
     public bool TryBegin(IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace)
     {
-        if (command is not { Operation: Operation.RunCommands { OnlyReads: true } run, Deciding: Deciding.Never }) return false;
+        if (command is not { Operation: Procedure { IsRead: true }, Barrier: { } r, Deciding: Deciding.Never }) return false;
         if (replicas.Find(address) is not { } hosted || !CanAnswer(hosted)) return false;
 
         _waitingCount++;
-        barriers.Keep(new DirectRead(client, command, trace, shard.Now), hosted, run.R);
+        barriers.Keep(new DirectRead(client, command, trace, shard.Now), hosted, r);
         return true;
     }
 
@@ -48,12 +49,12 @@ internal sealed class DirectReads(
         var command = read.Command;
         if (hosted.Replica.IsLarge(command.Key)) return false;
 
-        var result = hosted.Protocol.Read(command.Key, (Operation.RunCommands)command.Operation, context, Slicer.Unlimited).GetResult();
+        var result = hosted.Protocol.Read(command.Key, (Procedure)command.Operation, context, Slicer.Unlimited).GetResult();
         if (result.Error is not null) return false;
 
         read.Trace?.End(CommandRead.Done);
         pacing.NoteAnswer(shard.Now - read.StartedAt);
-        read.Client.Send(new WriteReply.Written(0, hosted.Replica.Clock, null) { Replies = result.Replies });
+        read.Client.Send(new WriteReply.Written(0, hosted.Replica.Clock, null) { Result = result.Result });
         return true;
     }
 

@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
@@ -92,10 +93,11 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
     }
 
     /// <summary>
-    /// Rights to a limit rely on rule 5. And <see cref="Settling"/> finds only what is durable somewhere, so a copy must have arrived or be
+    /// <see cref="Settling"/> finds only what is durable somewhere, so a copy must have arrived or be
     /// lost before its id can be settled.
     /// </summary>
-    private bool MayGo(RunningWrite write) => write.Command.Type != DataType.Limit && write.CopiesWithoutOwnDisk <= _peers.Count
+    private bool MayGo(RunningWrite write) => TypeDefinition.Of(write.Command.Type).AllowsEarlyCopies
+        && write.CopiesWithoutOwnDisk <= _peers.Count
         && (write.Id is not { } id || id.MadeAt - shard.RefusedUpTo > 2 * shard.Options.MessageLifetimeMax.TotalMilliseconds);
 
     /// <summary>Adds the logged past of a key and its changes in the batch. Adds nothing and returns false if one is missing.</summary>

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 
@@ -31,7 +31,7 @@ internal struct EarlyPeers
     public OwnDisk OwnDisk { get; set; }
 
     /// <summary>The replies to the commands, which the own disk may never confirm.</summary>
-    public IReadOnlyList<RedisReply>? Replies { get; set; }
+    public OperationResult? Result { get; set; }
 
     public readonly ImmutableStack<ReplicaEffect.Acknowledged> Answers => _answers ?? ImmutableStack<ReplicaEffect.Acknowledged>.Empty;
 

@@ -6,7 +6,7 @@ using GossipCluster.Core.Shards.Rounds;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Admits a Redis read on a node that is too full to catch up, if a read quorum has the same state of its key.</summary>
+/// <summary>Admits a <see cref="CommandRead"/> on a node that is too full to catch up, if a read quorum agrees on its key.</summary>
 /// <remarks>Otherwise one missing change would stop all reads of a partition whose primaries are all full.</remarks>
 internal sealed class KeyComparisons(ShardContext shard, PrimaryRoom room) : Admission
 {
@@ -35,7 +35,7 @@ internal sealed class KeyComparisons(ShardContext shard, PrimaryRoom room) : Adm
     private void Begin(KeyRequest read)
     {
         var hosted = read.Hosted;
-        var r = ((Operation.RunCommands)read.Operation).R;
+        var r = read.Command.Barrier ?? 1;
         var terms = new RoundTerms
         {
             Needed = shard.Rules.IsBehind(hosted.Protocol, read.RingVersion) ? r : r - 1,

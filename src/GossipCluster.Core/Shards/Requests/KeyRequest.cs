@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -51,7 +50,7 @@ internal readonly record struct Prerequisite(DotSet? Clock)
     public bool IsWaived { get; init; }
 }
 
-/// <summary>What a write, a read of Redis commands and a decision share: each runs on one replica, here or elsewhere.</summary>
+/// <summary>What a write, a reading procedure and a decision share: each runs on one replica, here or elsewhere.</summary>
 internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, WriteCommand command)
 {
     private static readonly TimeSpan AnswerTime = TimeSpan.FromMilliseconds(200);
@@ -131,8 +130,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>The id with which a write may be repeated; null if it has none.</summary>
     public WriteId? Id { get; set; } = command.Id;
 
-    /// <summary>The replies to commands, once they have run.</summary>
-    public IReadOnlyList<RedisReply>? Replies { get; protected set; }
+    /// <summary>What the operation has returned, once it has run.</summary>
+    public OperationResult? Result { get; protected set; }
 
     /// <summary>The answer of the node that coordinated or stored the write in place of this one.</summary>
     public CoordinationMessage.Relayed? Relayed { get; protected set; }
@@ -217,15 +216,26 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     }
 
     /// <summary>The node that coordinates in place of this one reports the outcome.</summary>
-    public void Relay(NodeName from, CoordinationMessage.Relayed relayed, IReadOnlyList<RedisReply>? replies)
+    public void Relay(NodeName from, CoordinationMessage.Relayed relayed, OperationResult? result)
     {
         Trace?.Relayed(from, relayed.Outcome);
         Relayed = relayed;
-        Replies = replies ?? Replies;
+        Result = result ?? Result;
         Advance(WriteInput.Relayed(from, relayed.ReportedOutcome));
 
         // A late report of a node that did not coordinate the write in the end must not contribute its clock to a later answer.
         Relayed = null;
+    }
+
+    /// <inheritdoc cref="Admission.Explain"/>
+    public WriteReply? Explain(WriteOutcome failure)
+    {
+        foreach (var admission in parts.Admissions)
+        {
+            if (admission.Explain(this, failure) is { } reply) return reply;
+        }
+
+        return null;
     }
 
     /// <summary>The operation itself was refused and changed nothing.</summary>
@@ -310,13 +320,13 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
 
         End(outcome);
         if (Origin is null) Reply(WriteReplies.For(this, outcome, Shard));
-        else if (Replies is null) Reply(CoordinationMessage.Relayed.Of(Origin.Call, outcome, ClockAfter));
-        else RelayReplies(outcome, ClockAfter);
+        else if (Result is null) Reply(CoordinationMessage.Relayed.Of(Origin.Call, outcome, ClockAfter));
+        else RelayResult(outcome, ClockAfter);
     }
 
-    protected void RelayReplies(WriteOutcome outcome, DotSet clock)
+    protected void RelayResult(WriteOutcome outcome, DotSet clock)
     {
-        var answer = new CoordinationMessage.RelayedReplies(Origin!.Call, outcome, clock, Replies!);
+        var answer = new CoordinationMessage.RelayedReplies(Origin!.Call, outcome, clock, Result!);
         Reply(new CoordinationMessage.TypedReplies(answer));
     }
 

@@ -1,6 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -34,10 +34,10 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     {
         var running = parts.Running;
         routes.On<CoordinationMessage.Forward>(Begin);
-        routes.On<CoordinationMessage.Relayed>((at, answer) => running[answer.Call]?.Relay(at.From, answer, replies: null));
-        routes.On<CoordinationMessage.TypedReplies>((at, typed) => Relay(at.From, typed.Answer, typed.Answer.Replies));
-        routes.On<CoordinationMessage.RelayedReplies>((at, answer) => Relay(at.From, answer, RoomAsText.Read(answer.Replies)));
-        routes.On<CoordinationMessage.RoomRefusal>((_, answer) => running[answer.Call]?.Refuse(ReplyRoom.RefusalFor(answer.Bytes)));
+        routes.On<CoordinationMessage.Relayed>((at, answer) => running[answer.Call]?.Relay(at.From, answer, result: null));
+        routes.On<CoordinationMessage.TypedReplies>((at, typed) => Relay(at.From, typed.Answer, ResultIn(typed.Answer)));
+        routes.On<CoordinationMessage.RelayedReplies>((at, answer) => Relay(at.From, answer, ResultIn(answer)?.WithRoomFromText()));
+        routes.On<CoordinationMessage.RoomRefusal>((_, answer) => running[answer.Call]?.Refuse(OperationError.NeedsRoom(answer.Bytes)));
         routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(RoomAsText.Read(answer.Error)));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) => running[refusal.Call]?.RefusedBy(at.From, refusal.Reason));
         routes.On<ReplicaEffect.Committed>((_, committed) => running[committed.Op]?.Committed(committed));
@@ -107,8 +107,17 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         Begin(command, request.Hosted, request.Client, origin: null, request.Trace, passed.Region);
     }
 
-    private void Relay(NodeName from, CoordinationMessage.RelayedReplies answer, IReadOnlyList<RedisReply> replies) =>
-        parts.Running[answer.Call]?.Relay(from, new(answer.Call, answer.Outcome, answer.Clock, null), replies);
+    /// <summary>Null if the result is malformed, or if no request waits for it.</summary>
+    private OperationResult? ResultIn(CoordinationMessage.RelayedReplies answer)
+    {
+        if (parts.Running[answer.Call] is not { } request) return null;
+        return answer.Result is EncodedResult encoded ? encoded.ReadFor(request.Operation) : answer.Result;
+    }
+
+    private void Relay(NodeName from, CoordinationMessage.RelayedReplies answer, OperationResult? result)
+    {
+        if (result is not null) parts.Running[answer.Call]!.Relay(from, new(answer.Call, answer.Outcome, answer.Clock, null), result);
+    }
 
     /// <summary>A read may have left for another node while the replica was busy.</summary>
     private void RefusedHere(ReplicaEffect.Refused refused)
@@ -122,15 +131,14 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     }
 
     /// <summary>
-    /// With an id, any operation takes effect once. But a remove without a context removes what the node has, and the next node may have
-    /// something newer. And if one node has taken the last stock of a limit, the next one would refuse. So would a node that
-    /// lacks the object of an edit.
+    /// With an id, any operation takes effect once. But one that needs the state acts on what its node has, and the next node may have
+    /// something else.
     /// </summary>
-    private static bool IsRepeatable(WriteCommand command) => command.Operation.IsRepeatable
-        || (command.Id is not null && command.Operation.Takes == 0 && !NeedsState(command));
+    private static bool IsRepeatable(WriteCommand command) =>
+        command.Operation.IsRepeatable || (command.Id is not null && !NeedsState(command));
 
-    private static bool NeedsState(WriteCommand command) => command.Operation is Operation.EditDocument { NeedsState: true }
-        || (command.Operation.Removes && (command.Observed is null || command.Type == DataType.Document));
+    private static bool NeedsState(WriteCommand command) => command.Operation.NeedsState
+        || (command.Operation.Removes && (command.Observed is null || TypeDefinition.Of(command.Type).WritesAfterBarrier));
 
     private void Begin(
         WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace,
@@ -175,7 +183,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         options = shard.Rules.OptionsFor(options);
 
         var nodes = region.NodesOf(hosted);
-        if (command.Operation is Operation.RunCommands { OnlyReads: true }) return new CommandRead(parts, hosted, command, nodes, options);
+        if (command.Operation is Procedure { IsRead: true }) return new CommandRead(parts, hosted, command, nodes, options);
         var coordination = new WriteCoordination(nodes, quorum, options, RegionQuorums.RemoteCopiesOf(hosted, quorum));
         return new RunningWrite(parts, hosted, command, coordination);
     }

@@ -4,11 +4,8 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Gives Redis commands more time while their replica is busy with one long piece of work (docs/design.md#0066).</summary>
-/// <remarks>
-/// Redis has no timeout, so its clients expect a command on a million elements to end with its result, and others to wait behind it.
-/// Requests over HTTP keep the timeout that they have asked for.
-/// </remarks>
+/// <summary>Gives patient requests more time while their replica is busy with one long piece of work (docs/design.md#0066).</summary>
+/// <remarks>Other requests keep the timeout that they have asked for: see <see cref="Patience.OutlastsLongWork"/>.</remarks>
 internal sealed class LongWork(RequestParts parts) : ShardPart
 {
     /// <summary>The most that the time of one request grows.</summary>
@@ -48,7 +45,7 @@ internal sealed class LongWork(RequestParts parts) : ShardPart
     }
 
     private static bool WaitsHere(KeyRequest request) =>
-        request is { Phase: not RequestPhase.Routing, MayWait: false, Operation: Operation.RunCommands or Operation.RunInBucket };
+        request is { Phase: not RequestPhase.Routing, MayWait: false, Operation.Patience.OutlastsLongWork: true };
 
     private object? WorkOf(HostedReplica hosted) =>
         hosted.Protocol.Commit.PausedWork ?? parts.LargeReads.GetValueOrDefault(hosted)?.FirstOrDefault();

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -14,7 +13,7 @@ internal readonly record struct DirectRead(IReply<WriteReply> Client, WriteComma
 /// <summary>The barrier of these reads has ended. <paramref name="Lacking"/> is what it found, or null if it must be repeated.</summary>
 internal sealed record ReadsReleased(HostedReplica Hosted, List<DirectRead> Reads, DotSet? Lacking) : ShardEffect;
 
-/// <summary>Admits Redis commands, replacements and documents once it is known what a read quorum has (docs/design.md#0043).</summary>
+/// <summary>Admits an operation that declares a barrier, once it is known what a read quorum has (docs/design.md#0043).</summary>
 /// <remarks>
 /// A <i>barrier</i> collects the clocks of a read quorum. A replica that has all their dots has every acknowledged write. The commands of a
 /// turn share one barrier, which asks at the end of the turn, for all replicas that have the same peers.
@@ -39,7 +38,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
 
     public override bool Admits(KeyRequest request)
     {
-        if (ReadQuorumOf(request.Command) is not { } r) return true;
+        if (request.Command.Barrier is not { } r) return true;
         var protocol = request.Hosted.Protocol;
 
         // This replica may lack whole keys, and another primary can run the commands.
@@ -86,14 +85,6 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
     {
         foreach (var barrier in _running.Values) Continue(barrier);
     }
-
-    private static int? ReadQuorumOf(WriteCommand command) => command.Operation switch
-    {
-        Operation.RunCommands commands => commands.R,
-        Operation.Replace => (command.Quorum.N / 2) + 1,
-        _ when command.Type == DataType.Document => (command.Quorum.N / 2) + 1,
-        _ => null,
-    };
 
     private Question QuestionOf(HostedReplica hosted, int r, long ringVersion, TimeSpan timeLeft)
     {
@@ -186,7 +177,9 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
     private void Pass(KeyRequest request, DotSet clock)
     {
         var needed = shard.Rules.ClockBeforeCommands(clock);
-        if (request.Command is { Type: DataType.Document, Observed: { } context }) needed = context.Union(needed ?? DotSet.Empty);
+        if (request.Command.Observed is { } context && TypeDefinition.Of(request.Command.Type).WritesAfterBarrier)
+            needed = context.Union(needed ?? DotSet.Empty);
+
         request.Prerequisite = new Prerequisite(needed) { IsOfBarrier = true };
     }
 

@@ -1,5 +1,3 @@
-using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -11,21 +9,8 @@ internal static class RefusalSentences
 {
     public const string NotBegun = "request timed out before it began. Nothing was changed";
 
-    /// <summary>True if the store itself has asked for these copies, because a limit needs them.</summary>
-    public static bool IsRuleOfLimit(WriteOutcome.Unsatisfied unmet, WriteCommand write) => unmet.Kind switch
-    {
-        _ when write.Type != DataType.Limit => false,
-        UnmetQuorum.NodeConfirms => unmet.Wanted > write.Quorum.NodeConfirms,
-        UnmetQuorum.Pw => unmet.Wanted > write.Quorum.Pw,
-        UnmetQuorum.Region => !write.Quorum.InAllRegions,
-        _ => false,
-    };
-
-    public static string Of(WriteOutcome.Unsatisfied unmet, KeyRequest write, ShardContext shard)
-    {
-        var sentence = IsRuleOfLimit(unmet, write.Command) ? OfLimit(unmet, write.Operation) : OfQuorum(unmet, write.Command.Quorum);
-        return RegionQuorums.WithCut(sentence, unmet.Kind, write.Hosted, shard);
-    }
+    public static string Of(WriteOutcome.Unsatisfied unmet, KeyRequest write, ShardContext shard) =>
+        RegionQuorums.WithCut(OfQuorum(unmet, write.Command.Quorum), unmet.Kind, write.Hosted, shard);
 
     public static string Of(ReadOutcome.Unsatisfied unmet, ReadQuorum quorum) =>
         unmet.Kind == UnmetQuorum.R && IsDefault(quorum.R, quorum.N)
@@ -48,24 +33,6 @@ internal static class RefusalSentences
             UnmetQuorum.W or UnmetQuorum.Dw => $"{count}. The others are overloaded, full or catching up",
             _ => unmet.Sentence,
         };
-    }
-
-    private static string OfLimit(WriteOutcome.Unsatisfied unmet, Operation operation)
-    {
-        var isSale = operation.Takes > 0;
-        var effect = (isSale, unmet.IsUnapplied) switch
-        {
-            (true, true) => "Nothing was taken",
-            (true, false) => "The stock may have been taken",
-            (false, true) => "Nothing was changed",
-            (false, false) => "The limit may have been changed",
-        };
-        var need = isSale
-            ? "a sale needs the disks of two nodes, so that no stock is sold twice"
-            : "a delete or a renewal of a limit needs a majority of its primaries";
-        var where = unmet.Kind == UnmetQuorum.Region ? " in another region" : null;
-        var found = unmet.IsUnapplied ? "can be reached" : "confirmed it";
-        return $"{effect}: {need}, but only {unmet.Got} of {unmet.Wanted} nodes{where} {found}";
     }
 
     private static bool IsDefault(int count, int n) => count == (n / 2) + 1;

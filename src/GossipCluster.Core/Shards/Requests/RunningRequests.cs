@@ -12,14 +12,14 @@ internal sealed record RequestParts(
 {
     public CatchUpOffers CatchUpOffers { get; } = new(Shard);
 
-    /// <summary>For each replica: the Redis read of a large key that has paused, and those that wait for it.</summary>
+    /// <summary>For each replica: the read of a large key that has paused, and those that wait for it.</summary>
     public Dictionary<HostedReplica, Queue<CommandRead>> LargeReads { get; } = [];
 
     /// <summary>The next steps of the write that is advancing. One list is enough, because no step advances a write itself.</summary>
     public List<WriteEffect> Steps { get; } = [];
 }
 
-/// <summary>The writes and Redis reads that have not ended, by their numbers.</summary>
+/// <summary>The writes and reading procedures that have not ended, by their numbers.</summary>
 internal sealed class RunningRequests : ShardPart, IHasRequests
 {
     private readonly Dictionary<ulong, KeyRequest> _all = [];

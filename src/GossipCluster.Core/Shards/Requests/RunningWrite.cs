@@ -44,10 +44,9 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     private bool HasNotBegun => Phase == RequestPhase.Admitting && Origin is null && coordination.IsOnlyHere && !_early.WasSent;
 
     /// <summary>When the write stops waiting for the local disk, if peers have it; null if there is no such time.</summary>
-    /// <remarks>Redis commands with <c>r=1</c> keep waiting, because the client's next read asks no peer.</remarks>
+    /// <remarks>A write with a barrier of one copy keeps waiting, because the client's next read asks no peer.</remarks>
     private TimeSpan? DiskLateAt =>
-        Phase == RequestPhase.Staging && _early is { WasSent: true, OwnDisk: OwnDisk.Writing }
-        && Operation is not Operation.RunCommands { R: 1 }
+        Phase == RequestPhase.Staging && _early is { WasSent: true, OwnDisk: OwnDisk.Writing } && Command.Barrier != 1
             ? StartedAt + WriteOptions.PatienceOf(Command.Timeout)
             : null;
 
@@ -96,7 +95,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     {
         Phase = RequestPhase.Completing;
         _delta = committed.Delta;
-        Replies = committed.Replies;
+        Result = committed.Result;
         if (_delta is null) _found = Hosted.Replica.Clock;
         _isIdDropped = committed.IsIdDropped;
         if (_isIdDropped) Parts.DroppedIds.Add(Key, Shard.Now);
@@ -116,7 +115,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     public void SentEarly(NodeName peer, in StagedWrite staged)
     {
         _early.Add(coordination.BitOf(peer));
-        _early.Replies = staged.Replies;
+        _early.Result = staged.Result;
         _delta = staged.Delta;
         _isIdDropped = staged.IsIdDropped;
         Trace?.Call("replicate", peer, Number);
@@ -158,7 +157,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
             Trace?.StoredElsewhere(_delta!);
             foreach (var copy in copies) Trace?.Acknowledged(copy.Peer, counts: true, isContested: false);
             var outcome = new WriteOutcome.Written(copies.Count, copies.Count, copies.Count, Short: false);
-            Replies = _early.Replies;
+            Result = _early.Result;
             Relayed = new CoordinationMessage.Relayed(Number, outcome, copies[0].Stamp.Clock, State: null);
             Finish(outcome);
         }
@@ -225,7 +224,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         : null;
 
     private bool LacksMemory =>
-        (Origin is not null && Shard.Memory.Refuses(Operation)) || (Parts.Room.LacksRoom(Hosted) && MemoryUse.Grows(Operation));
+        (Origin is not null && Shard.Memory.Refuses(Operation)) || (Parts.Room.LacksRoom(Hosted) && Operation.AddsData);
 
     /// <summary>If the node is late, another one is asked. The id makes one write of both (docs/design.md#0023).</summary>
     private void ForwardWithId(NodeName to, TimeSpan beginBy)
@@ -254,7 +253,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
         if (outcome is WriteOutcome.TimedOut late && !Shard.DiskTakesWrites)
             Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, late.Copies, Command.Quorum.W));
         else if (outcome is WriteOutcome.TimedOut waiting && HasNotBegun) Answer(waiting with { IsUnapplied = true });
-        else if (Command.ReturnValue && Replies is null && outcome is WriteOutcome.Written) AnswerWithState(outcome);
+        else if (Command.ReturnValue && Result is null && outcome is WriteOutcome.Written) AnswerWithState(outcome);
         else Answer(outcome);
     }
 

@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 
@@ -38,6 +37,9 @@ public sealed record WriteCommand(Key Key, DataType Type, Operation Operation, W
 
     /// <summary>The client; null for a request of the node itself. It does not travel to other nodes.</summary>
     public IRequestSource? Source { get; init; }
+
+    /// <inheritdoc cref="Operation.BarrierOf"/>
+    internal int? Barrier => Operation.BarrierOf(Type, Quorum.N);
 }
 
 /// <summary>Whether a request decides. The requests that decide on one key are linearizable and atomic.</summary>
@@ -77,8 +79,8 @@ public abstract record WriteReply
         /// <summary>For a decision with a value: when the key expires; null if it does not.</summary>
         public DateTimeOffset? ExpiresAt { get; init; }
 
-        /// <summary>The replies to <see cref="Operation.RunCommands"/>, in order; null for other operations.</summary>
-        public IReadOnlyList<RedisReply>? Replies { get; init; }
+        /// <summary>Null for an operation that returns nothing.</summary>
+        public OperationResult? Result { get; init; }
     }
 
     /// <summary>The operation was refused and changed nothing: 4xx, see <see cref="OperationError.Problem"/>.</summary>

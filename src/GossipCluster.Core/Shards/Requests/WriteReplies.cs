@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -29,24 +28,20 @@ internal static class WriteReplies
         {
             IsShort = written.Short,
             IsIdDropped = written.IsIdDropped,
-            Replies = write.Replies,
+            Result = write.Result,
         },
-        WriteOutcome.Unsatisfied { IsUnapplied: true } unmet when RefusalSentences.IsRuleOfLimit(unmet, write.Command) =>
-            new WriteReply.Unavailable($"{RefusalSentences.Of(unmet, write, shard)}.", RetryAfter),
+        _ when write.Explain(outcome) is { } explained => explained,
         WriteOutcome.Unsatisfied { IsUnapplied: true } unmet =>
             new WriteReply.Unsatisfied(RefusalSentences.Of(unmet, write, shard)) { IsUnapplied = true },
         WriteOutcome.TimedOut { IsUnapplied: true } => new WriteReply.Unsatisfied(RefusalSentences.NotBegun) { IsUnapplied = true },
         WriteOutcome.Unsatisfied or WriteOutcome.TimedOut when MustDeliver(write) =>
-            new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Replies = write.Replies },
+            new WriteReply.Written(Copies: 1, SeenBy(write), null) { IsShort = true, Result = write.Result },
         WriteOutcome.Unsatisfied { Kind: UnmetQuorum.Disk } unmet => new WriteReply.Unsatisfied(
             $"{RefusalSentences.Of(unmet, write, shard)}. "
                 + (shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(RefusalSentences.Of(unmet, write, shard)),
         WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
-        WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write.Operation.Takes > 0 => new WriteReply.Unavailable(
-            $"Nothing was taken: a primary is still catching up, or {RefusalSentences.NoEarlierVoters(write.Command.Quorum.N)}. "
-                + "Try again, or run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write is CommandRead && shard.IsFull =>
             new WriteReply.Unavailable("The copies of this key differ, and memory or disks are full. Run gossip doctor.", RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } => new WriteReply.Unavailable(
@@ -74,22 +69,16 @@ internal static class WriteReplies
     }
 
     /// <summary>
-    /// True if commands have taken effect, their replies may be the only copy of what they removed, and only W or DW is unmet. These
+    /// True if an operation has taken effect, its result may be the only copy of what it removed, and only W or DW is unmet. These
     /// are sloppy, so the write counts as short.
     /// </summary>
-    private static bool MustDeliver(KeyRequest write) => write.Replies?.Any(HasData) == true && (write.Decides
+    private static bool MustDeliver(KeyRequest write) => write.Result is { HasData: true } && (write.Decides
         ? !write.NeedsMoreThanMajority
-        : !write.NeedsOtherCopies && write.Operation is Operation.RunCommands run && run.Commands.Any(IsTaking));
+        : !write.NeedsOtherCopies && write.Operation.ReturnsWhatItRemoves);
 
     private static bool MayUseContext(KeyRequest write) =>
-        write.Operation.Removes
-        && write.Command is { Observed: null, Type: not (DataType.Limit or DataType.Document), Operation: not Operation.Replace };
-
-    private static bool IsTaking(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
-        words is [var name, ..] && KeyCommand.Find(name.Span)?.IsTaking(words) == true;
-
-    private static bool HasData(RedisReply reply) =>
-        reply is RedisReply.Bulk or RedisReply.Real || (reply is RedisReply.Aggregate many && many.Items.Any(HasData));
+        write.Operation.Removes && TypeDefinition.Of(write.Command.Type).RemovesByContext
+        && write.Command is { Observed: null, Operation: not Operation.Replace };
 
     /// <summary>
     /// The clock for the client's next token: the coordinator's, and the client's own. The coordinator need not have seen what the client has, but the client's next read must

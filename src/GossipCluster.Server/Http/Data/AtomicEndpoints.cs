@@ -3,7 +3,6 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -56,7 +55,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         var parser = new AtomicBatchParser(gateway, type, path.Bucket, parameters.ReturnBody, body);
         if ((body.Refusal ?? parser.Parse(steps)) is { } bad) return bad;
 
-        var batch = new Operation.AtomicBatch(type.DataType, steps);
+        var batch = new AtomicBatch(type.DataType, steps);
         var access = batch.OnlyReads ? Access.Read : Access.Write;
         if (AccessRequirement.MissingOf((Caller)http.User, access, type.Name, path.Bucket) is { } missing)
             return AccessRequirement.Refuse(missing);
@@ -72,7 +71,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
             Source = new HttpSource(http),
         };
         var reply = await gateway.Store.WriteAsync(command);
-        return reply is WriteReply.Written { Replies: { } results }
+        return reply is WriteReply.Written { Result: BatchResult results }
             ? await ShowAsync(http, results, parameters)
             : Refusal.Of(reply, command)!;
     }
@@ -129,14 +128,14 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         : "A snapshot needs a majority of the bucket's primaries in its home region. Run gossip doctor.");
 
     /// <summary>The results of a change are never refused, because that would hide that it was applied.</summary>
-    private static async Task<IResult> ShowAsync(HttpContext http, IReadOnlyList<RedisReply> results, RequestParameters parameters)
+    private static async Task<IResult> ShowAsync(HttpContext http, BatchResult results, RequestParameters parameters)
     {
-        var bytes = results.Sum(result => result.Size);
+        var bytes = results.Size;
         using var reserved =
             bytes > ReplyMemory.SmallBytes ? await ReplyMemory.OfProcess.ReserveAsync(bytes, parameters.Timeout, http.Abort) : null;
         var json = new JsonBuffer();
         json.Raw("{\"results\":["u8);
-        foreach (var state in results.Select(BatchRunner.Read))
+        foreach (var state in results.ReadKeys())
         {
             json.Comma().Raw((byte)'{');
             if (state.Value is { } value) Write(json, value, state.ExpiresAt);

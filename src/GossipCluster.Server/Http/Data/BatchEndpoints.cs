@@ -1,5 +1,4 @@
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
@@ -82,7 +81,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
 
     /// <summary>While memory is short, a batch runs only if it does nothing but read and remove.</summary>
     private Refusal? RefuseGrowth(List<BatchEntry> entries) =>
-        entries.Find(entry => entry.Write is { } write && MemoryUse.Grows(write.Operation)).Write is { } growing
+        entries.Find(entry => entry.Write is { } write && write.Operation.AddsData).Write is { } growing
             ? gateway.Bodies.RefuseGrowth(growing.Operation)
             : null;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Messages;
@@ -61,7 +62,7 @@ internal readonly record struct Conditions(IReadOnlyList<ulong>? IfMatch, IReadO
     /// <summary>Makes a write decide if it has conditions or guards, or if the request or its bucket asks for that.</summary>
     public WriteCommand ApplyTo(WriteCommand write, bool decides)
     {
-        var hasGuards = write.Operation is Operation.EditDocument { HasGuards: true };
+        var hasGuards = write.Operation is EditDocument { HasGuards: true };
         if (!decides && !hasGuards && IfMatch is null && IfNoneMatch is null) return write;
 
         var conditional = new Operation.Conditional(write.Operation) { IfMatch = IfMatch, IfNoneMatch = IfNoneMatch };

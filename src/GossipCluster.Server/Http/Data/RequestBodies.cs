@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;
@@ -99,7 +98,7 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     }
 
     /// <summary>Refuses an operation that adds data while memory is short. Reads and removes continue.</summary>
-    public Refusal? RefuseGrowth(Operation operation) => MemoryUse.Grows(operation) && !memory.Has(0) ? Refuse() : null;
+    public Refusal? RefuseGrowth(Operation operation) => operation.AddsData && !memory.Has(0) ? Refuse() : null;
 
     private Refusal Refuse()
     {

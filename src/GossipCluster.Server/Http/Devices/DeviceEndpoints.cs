@@ -3,7 +3,6 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
@@ -41,7 +40,7 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         var after = cursor is null ? null : DeviceAt(cursor);
         if (cursor is not null && after is null) return Refusal.BadParameter("after query parameter must be the next of an earlier page");
 
-        return await DecideAsync(http, new Operation.ListDevices(after, count), replies => Show(DeviceReplies.OfList(replies)));
+        return await DecideAsync<DevicePage>(http, new ListDevices(after, count), Show);
     }
 
     /// <summary>Forget a device</summary>
@@ -57,8 +56,8 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         var name = new DeviceName(user, device);
         if (!name.IsValid) return BadDevice;
 
-        return await DecideAsync(http, new Operation.ForgetDevice(name), replies =>
-            DeviceReplies.OfForget(replies) ? Done(http, $"to forget the device '{device}' of '{user}'") : UnknownDevice);
+        return await DecideAsync<RosterChange>(http, new ForgetDevice(name), result =>
+            result.DeviceCount > 0 ? Done(http, $"to forget the device '{device}' of '{user}'") : UnknownDevice);
     }
 
     /// <summary>Tell the devices of a bucket that it is being restored</summary>
@@ -66,7 +65,7 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
     /// Each device then keeps its copy until its application accepts the restored bucket. Send this before and after you write.
     /// </remarks>
     internal Task<IResult> NoteRestoreAsync(HttpContext http) =>
-        DecideAsync(http, new Operation.NoteRestore(), _ => Done(http, "to tell devices of a restore"));
+        DecideAsync<RosterChange>(http, new NoteRestore(), _ => Done(http, "to tell devices of a restore"));
 
     private static int PageSizeOf(string? limit)
     {
@@ -111,12 +110,13 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         return Results.NoContent();
     }
 
-    private async Task<IResult> DecideAsync(HttpContext http, Operation.OnBucket operation, Func<IReadOnlyList<RedisReply>, IResult> show)
+    private async Task<IResult> DecideAsync<T>(HttpContext http, OnDevices operation, Func<T, IResult> show)
+        where T : OperationResult
     {
         if (SharedBucket.Resolve(gateway, http, out var bucket) is { } bad) return bad;
 
         var command = bucket.CommandOf(http, operation, gateway.Options.TimeoutDefault);
         var reply = await gateway.Store.WriteAsync(command);
-        return reply is WriteReply.Written written ? show(written.Replies ?? []) : Refusal.Of(reply, command)!;
+        return reply is WriteReply.Written written ? show((T)written.Result!) : Refusal.Of(reply, command)!;
     }
 }

@@ -1,4 +1,5 @@
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -27,7 +28,7 @@ internal readonly record struct SharedBucket(BucketType Type, string Name)
     }
 
     /// <summary>A decision by a majority in the home region.</summary>
-    public WriteCommand CommandOf(HttpContext http, Operation.OnBucket operation, TimeSpan timeout)
+    public WriteCommand CommandOf(HttpContext http, OnBucket operation, TimeSpan timeout)
     {
         _ = WriteQuorum.TryResolve(Type.N, QuorumParameters.None, QuorumProperties.Standard, [], out var majority);
         return new WriteCommand(Key.OfAtomicBucket(Type.Name, Name), DataType.Document, operation, majority)

@@ -1,6 +1,5 @@
 using GossipCluster.Client.Devices;
 using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
@@ -58,8 +57,8 @@ internal sealed class SyncEndpoints(
             if (!new SyncParser(gateway, bucket, body).TryParse(http.Request.Query, out var sync, out var bad)) return bad;
             if (!sync.OnlyReads && gateway.Bodies.RefuseGrowth(sync) is { } noMemory) return noMemory;
 
-            command = bucket.CommandOf(http, sync, gateway.Options.TimeoutDefault + sync.Patience);
-            if (sync.Patience == TimeSpan.Zero) return await RunAsync(http, command, CancellationToken.None);
+            command = bucket.CommandOf(http, sync, gateway.Options.TimeoutDefault + sync.WaitTime);
+            if (sync.WaitTime == TimeSpan.Zero) return await RunAsync(http, command, CancellationToken.None);
         }
 
         return await WaitAsync(http, command);
@@ -88,18 +87,17 @@ internal sealed class SyncEndpoints(
     private async Task<Refusal?> RunAsync(HttpContext http, WriteCommand command, CancellationToken cancel)
     {
         var reply = await gateway.Store.WriteAsync(command).AsTask().WaitAsync(cancel);
-        return reply is WriteReply.Written { Replies: { } replies } ? await SendAsync(http, replies) : Refusal.Of(reply, command);
+        return reply is WriteReply.Written { Result: DeviceReply result } ? await SendAsync(http, result) : Refusal.Of(reply, command);
     }
 
-    private async Task<Refusal?> SendAsync(HttpContext http, IReadOnlyList<RedisReply> replies)
+    private async Task<Refusal?> SendAsync(HttpContext http, DeviceReply reply)
     {
-        var bytes = replies.Sum(part => part.Size);
+        var bytes = reply.Size;
         var isLarge = bytes > ReplyMemory.SmallBytes;
 
         // A large reply must not be written on a thread that serves other connections.
         if (isLarge && !Thread.CurrentThread.IsThreadPoolThread) await Task.Yield();
 
-        var reply = DeviceReplies.OfSync(replies);
         DeviceMetrics.CountChanges(reply.AppliedCount, reply.RefusedCount);
         if (SyncAnswer.RefusalOf(reply.Status) is { } refusal) return refusal;
 

@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using GossipCluster.Client.Devices;
-using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 
@@ -14,7 +15,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
     private readonly List<DeviceChange> _changes = [];
     private readonly List<RangeQuestion> _ranges = [];
 
-    public bool TryParse(IQueryCollection query, [NotNullWhen(true)] out Operation.SyncDevice? sync, [NotNullWhen(false)] out Refusal? bad)
+    public bool TryParse(IQueryCollection query, [NotNullWhen(true)] out SyncDevice? sync, [NotNullWhen(false)] out Refusal? bad)
     {
         sync = null;
         bad = body.Refusal ?? Parse(query, out sync);
@@ -29,7 +30,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         return int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count : 0;
     }
 
-    private Refusal? Parse(IQueryCollection query, out Operation.SyncDevice? sync)
+    private Refusal? Parse(IQueryCollection query, out SyncDevice? sync)
     {
         sync = null;
         if (query["user"] is not [{ } user]) return Refusal.BadParameter("user query parameter must name the device's user, once");
@@ -42,12 +43,12 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         if (AddRanges(request.Ranges ?? []) is { } badRange) return badRange;
         if (AddChanges(request.Changes ?? []) is { } noMemory) return noMemory;
 
-        sync = new Operation.SyncDevice(new DeviceName(user, request.Device), _changes, _ranges)
+        sync = new SyncDevice(new DeviceName(user, request.Device), _changes, _ranges)
         {
             Mark = request.Mark?.Value,
             Revision = request.Revision,
             Epoch = request.Epoch,
-            Patience = TimeSpan.FromSeconds(request.Wait),
+            WaitTime = TimeSpan.FromSeconds(request.Wait),
             UserDevicesMax = devicesMax,
         };
         return sync.Complaint is { } complaint ? BadSync(complaint) : null;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Logging;
@@ -109,7 +109,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     {
         WriteReply.Written => null,
         WriteReply.Refused { Error.Problem: OperationProblem.NotPresent }
-            when write.Operation.WithoutConditions() is Operation.Delete or Operation.Touch or Operation.EditDocument =>
+            when write.Operation.WithoutConditions() is Operation.Delete or Operation.Touch or EditDocument =>
             NotFound(write.Type),
         WriteReply.Refused refused => Of(refused.Error),
         WriteReply.Unsatisfied unsatisfied =>

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;

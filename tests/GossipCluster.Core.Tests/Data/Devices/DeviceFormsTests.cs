@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
@@ -19,16 +20,16 @@ public sealed class DeviceFormsTests
 
     internal static Operation[] Operations =>
     [
-        new Operation.SyncDevice(
+        new SyncDevice(
             Till,
             [Change(2, Step("a", Operation.Delete.Instance)), Change(3) with { Refusal = new("e", "m"), Needs = [0] }],
             [new RangeQuestion(Range, 4, [5])])
         {
-            Mark = 6, Revision = 7, Epoch = 8, Patience = TimeSpan.FromMilliseconds(9), UserDevicesMax = 10,
+            Mark = 6, Revision = 7, Epoch = 8, WaitTime = TimeSpan.FromMilliseconds(9), UserDevicesMax = 10,
         },
-        new Operation.ListDevices(Till, 5),
-        new Operation.ForgetDevice(Till),
-        new Operation.NoteRestore(),
+        new ListDevices(Till, 5),
+        new ForgetDevice(Till),
+        new NoteRestore(),
     ];
 
     [Fact]
@@ -51,8 +52,21 @@ public sealed class DeviceFormsTests
         var reply = new DeviceReply(DeviceStatus.NoMemory, 6, 7, 8, Outcomes, [answer]) { AppliedCount = 1, RefusedCount = 2 };
         var page = new DevicePage(4, [new DeviceSummary(Till, First, Last, 3, 2)], HasMore: true);
 
-        AssertForm(DeviceReplies.SyncForm, reply, $"01 05 0600000000000000 07 08 01 {OfOutcomes} 01 {Answer} 01 02");
-        AssertForm(DeviceReplies.PageForm, page, $"01 04 01 {OfName} 10 11 03 02 01");
+        AssertForm(DeviceResults.SyncForm, reply, $"01 05 0600000000000000 07 08 01 {OfOutcomes} 01 {Answer} 01 02");
+        AssertForm(DeviceResults.PageForm, page, $"01 04 01 {OfName} 10 11 03 02 01");
+        AssertForm(DeviceResults.Reply, reply, InListOfReplies(DeviceResults.SyncForm, reply));
+        AssertForm(DeviceResults.Page, page, InListOfReplies(DeviceResults.PageForm, page));
+        AssertForm(DeviceResults.Change, new RosterChange(300), "01 03 AC02");
+
+        // Nodes of 0.5 write and read a result in this way.
+        static string InListOfReplies<T>(Form<T> form, T result)
+        {
+            var inner = new WireWriter();
+            var outer = new WireWriter();
+            form.Write(inner, result);
+            new RedisReplies([new RedisReply.Bulk(inner.ToArray())]).Write(outer);
+            return Convert.ToHexString(outer.Written);
+        }
     }
 
     [Fact]
@@ -61,7 +75,7 @@ public sealed class DeviceFormsTests
         var bucket = new SharedBucket();
         Assert.Equal(["device:ann\0till", "devices"], bucket.Changed.Select(key => key.Name));
 
-        bucket.Run(new Operation.NoteRestore());
+        bucket.Run(new NoteRestore());
         Assert.Equal([1, 1], ((DataValue.Register)bucket.Replica.Read(Key.HiddenSibling("epoch"u8))!).Value.ToArray());
         AssertForm(DeviceMark.Form, new DeviceMark(6, 7, 2, First, Last, Outcomes), $"01 0600000000000000 07 02 10 11 {OfOutcomes}");
     }
@@ -80,15 +94,15 @@ public sealed class DeviceFormsTests
     public void A_request_beyond_the_limits_is_refused_with_the_cause()
     {
         var bucket = new SharedBucket();
-        (string Cause, Operation.OnDevices Request)[] cases =
+        (string Cause, OnDevices Request)[] cases =
         [
-            ("control characters", new Operation.ForgetDevice(new("ann\0till", "x"))),
-            ("1 to 128 bytes", new Operation.SyncDevice(new("ann", string.Empty), [], [])),
-            ("1000 devices", new Operation.ListDevices(null, 0)),
+            ("control characters", new ForgetDevice(new("ann\0till", "x"))),
+            ("1 to 128 bytes", new SyncDevice(new("ann", string.Empty), [], [])),
+            ("1000 devices", new ListDevices(null, 0)),
             ("mark", bucket.Request([Change(1)]) with { Mark = null }),
             ("epoch", bucket.Request([Change(1)]) with { Epoch = null }),
             ("Revision", bucket.Request([]) with { Revision = -1 }),
-            ("60 seconds", bucket.Request([]) with { Patience = TimeSpan.FromSeconds(61) }),
+            ("60 seconds", bucket.Request([]) with { WaitTime = TimeSpan.FromSeconds(61) }),
             ("from 1", bucket.Request([Change(0)])),
             ("consecutive", bucket.Request([Change(1), Change(3)])),
             ("earlier changes", bucket.Request([Change(1) with { Needs = [0] }])),

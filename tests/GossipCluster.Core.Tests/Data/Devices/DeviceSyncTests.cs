@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -18,8 +19,8 @@ public sealed class DeviceSyncTests
     [Fact]
     public void A_late_request_of_a_forgotten_device_has_no_effect_even_after_a_new_registration()
     {
-        Assert.True(DeviceReplies.OfForget(_bucket.Run(new Operation.ForgetDevice(Till))));
-        Assert.False(DeviceReplies.OfForget(_bucket.Run(new Operation.ForgetDevice(Till))));
+        Assert.Equal(new RosterChange(DeviceCount: 1), _bucket.Run(new ForgetDevice(Till)));
+        Assert.Equal(new RosterChange(DeviceCount: 0), _bucket.Run(new ForgetDevice(Till)));
         Assert.Equal(DeviceStatus.MarkLost, _bucket.Upload(Creation).Status);
 
         Assert.Equal(DeviceStatus.Ok, _bucket.Register(Till).Status);
@@ -31,7 +32,7 @@ public sealed class DeviceSyncTests
     [Fact]
     public void Another_user_cannot_use_a_mark()
     {
-        var request = new Operation.SyncDevice(Till with { User = "bob" }, [Creation], []) { Mark = _bucket.Mark, Epoch = 0 };
+        var request = new SyncDevice(Till with { User = "bob" }, [Creation], []) { Mark = _bucket.Mark, Epoch = 0 };
 
         Assert.Equal(DeviceStatus.MarkLost, _bucket.Sync(request).Status);
         Assert.Empty(_bucket.Changed);
@@ -53,7 +54,7 @@ public sealed class DeviceSyncTests
     public void A_restore_stops_a_device_until_it_accepts_and_keeps_its_mark()
     {
         _bucket.Upload(Creation);
-        _bucket.Run(new Operation.NoteRestore());
+        _bucket.Run(new NoteRestore());
 
         Assert.Equal(DeviceStatus.BucketRestored, _bucket.Upload(Creation).Status);
         var accepted = _bucket.Sync(_bucket.Request([]) with { Epoch = null });
@@ -64,9 +65,9 @@ public sealed class DeviceSyncTests
     [Fact]
     public void A_bucket_without_devices_stores_nothing_for_them()
     {
-        _bucket.Run(new Operation.NoteRestore());
-        _bucket.Run(new Operation.ForgetDevice(Till));
-        _bucket.Run(new Operation.NoteRestore());
+        _bucket.Run(new NoteRestore());
+        _bucket.Run(new ForgetDevice(Till));
+        _bucket.Run(new NoteRestore());
 
         Assert.Empty(_bucket.Replica.Keys);
     }
@@ -89,7 +90,7 @@ public sealed class DeviceSyncTests
         _bucket.Upload(Creation);
         _bucket.Replica.Write(DataType.Register, _bucket.Changed[^1], Operation.AssignText("of a later version"));
 
-        var result = _bucket.TryRun(new Operation.SyncDevice(Till, [], []));
+        var result = _bucket.TryRun(new SyncDevice(Till, [], []));
 
         Assert.Contains("cannot read", result.Error!.Sentence, StringComparison.Ordinal);
         Assert.Empty(_bucket.Changed);
@@ -143,25 +144,25 @@ public sealed class DeviceSyncTests
         for (var i = 1; i < 200; i++) _bucket.Register(new($"user-{i}", "phone"));
 
         Assert.Equal(DeviceStatus.TooManyDevices, _bucket.Register(new("bob", "phone")).Status);
-        _bucket.Run(new Operation.ForgetDevice(Till));
+        _bucket.Run(new ForgetDevice(Till));
         Assert.Equal(DeviceStatus.Ok, _bucket.Register(new("bob", "phone")).Status);
     }
 
     [Fact]
     public void A_node_without_memory_serves_known_devices_but_adds_no_mark_or_index()
     {
-        _bucket.Room = new DeviceRoom(ForMark: false, ForIndex: false);
+        _bucket.Room = new DraftRoom(ForKey: false, ForIndex: false);
         Assert.Equal(DeviceStatus.NoMemory, _bucket.Register(new("bob", "phone")).Status);
         Assert.Equal(DeviceStatus.Ok, _bucket.Upload().Status);
 
-        _bucket.Replica.Tags.Clear();
+        TagIndexes.Of(_bucket.Replica.Durable).Clear();
         Assert.Equal(DeviceStatus.NoMemory, _bucket.Upload().Status);
     }
 
     [Fact]
     public void A_request_waits_only_if_its_reply_has_nothing_new()
     {
-        var request = _bucket.Request([], new RangeQuestion(NameRange.Root, Sum: 0)) with { Patience = TimeSpan.FromSeconds(5) };
+        var request = _bucket.Request([], new RangeQuestion(NameRange.Root, Sum: 0)) with { WaitTime = TimeSpan.FromSeconds(5) };
         Assert.True(Waits(request));
         Assert.False(Waits(request with { Epoch = null }));
 
@@ -173,7 +174,7 @@ public sealed class DeviceSyncTests
         Assert.False(Waits(request with { Revision = 1 }));
     }
 
-    private bool Waits(Operation.SyncDevice request) => _bucket.Sync(request).Status == DeviceStatus.Ok && _bucket.Awaited is not null;
+    private bool Waits(SyncDevice request) => _bucket.Sync(request).Status == DeviceStatus.Ok && _bucket.Awaited is not null;
 
-    private DevicePage List(DeviceName? after = null) => DeviceReplies.OfList(_bucket.Run(new Operation.ListDevices(after, Count: 3)));
+    private DevicePage List(DeviceName? after = null) => (DevicePage)_bucket.Run(new ListDevices(after, Count: 3));
 }

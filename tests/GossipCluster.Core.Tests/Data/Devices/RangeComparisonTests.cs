@@ -32,7 +32,7 @@ public sealed class RangeComparisonTests
 
         for (var i = 0; i < 20; i++) _bucket.Put($"d{i}", "{}");
         _bucket.Delete("d20");
-        if (!isRemembered) _bucket.Replica.Tags.Clear();
+        if (!isRemembered) TagIndexes.Of(_bucket.Replica.Durable).Clear();
 
         Assert.Equal((requests, 20), Repair());
     }
@@ -124,15 +124,15 @@ public sealed class RangeComparisonTests
     {
         var keys = Enumerable.Range(0, 5000).Select(user => Core.Data.Items.Key.Of("shops", $"user-{user}", "tea").ToAtomic()).ToList();
         foreach (var key in keys[1..]) _bucket.Replica.Write(DataType.Document, key, DocumentSteps.Put("{}"));
-        _bucket.Replica.Tags.Clear();
+        TagIndexes.Of(_bucket.Replica.Durable).Clear();
         _bucket.Sizes = new() { IndexWorkMax = 2000 };
         Assert.InRange(Repair().Requests, 5, 20);
         _bucket.Replica.Write(DataType.Document, keys[0], DocumentSteps.Put("{}"));
 
         foreach (var key in keys[..20])
         {
-            _bucket.Target = key.SharedBucket!.Value;
-            var reply = _bucket.Sync(new Operation.SyncDevice(Till, [], [QuestionFor(NameRange.Root)]));
+            _bucket.Target = key.AtomicBucket!.Value;
+            var reply = _bucket.Sync(new SyncDevice(Till, [], [QuestionFor(NameRange.Root)]));
             Assert.Single(Assert.Single(reply.Ranges).Documents);
         }
     }
@@ -140,7 +140,7 @@ public sealed class RangeComparisonTests
     [Fact]
     public void Writers_cannot_keep_an_index_from_being_built()
     {
-        _bucket.Replica.Tags.Clear();
+        TagIndexes.Of(_bucket.Replica.Durable).Clear();
         _bucket.Sizes = new() { IndexWorkMax = 2000 };
 
         for (var request = 0; request < 15; request++)
@@ -159,7 +159,7 @@ public sealed class RangeComparisonTests
     {
         _bucket.Put("tea", Text(length));
 
-        var reply = _bucket.Sync(_bucket.Request([], QuestionFor(NameRange.Root)) with { Patience = TimeSpan.FromSeconds(5) });
+        var reply = _bucket.Sync(_bucket.Request([], QuestionFor(NameRange.Root)) with { WaitTime = TimeSpan.FromSeconds(5) });
 
         Assert.Equal(isSplit, reply.Ranges[0].Sums is not null);
     }
@@ -173,10 +173,10 @@ public sealed class RangeComparisonTests
         Repair();
         var replica = _bucket.Replica;
 
-        replica.Tags.DropIdle(_bucket.Now.AddMinutes(minutes - 1).ToUnixTimeMilliseconds(), isMemoryShort);
+        TagIndexes.Of(replica.Durable).DropIdle(_bucket.Now.AddMinutes(minutes - 1).ToUnixTimeMilliseconds(), isMemoryShort);
         Assert.InRange(replica.KeyBytes - replica.Durable.Keys.Bytes, 10_000, 40_000);
 
-        replica.Tags.DropIdle(_bucket.Now.AddMinutes(minutes + 1).ToUnixTimeMilliseconds(), isMemoryShort);
+        TagIndexes.Of(replica.Durable).DropIdle(_bucket.Now.AddMinutes(minutes + 1).ToUnixTimeMilliseconds(), isMemoryShort);
         Assert.Equal(replica.Durable.Keys.Bytes, replica.KeyBytes);
     }
 
@@ -188,7 +188,7 @@ public sealed class RangeComparisonTests
 
         _bucket.Replica.Durable.Keys.Put(KeyOf("tea"), ItemTree.Empty);
 
-        Assert.NotNull(_bucket.Replica.Tags.FindMismatch());
+        Assert.NotNull(TagIndexes.Of(_bucket.Replica.Durable).FindMismatch());
     }
 
     [Fact]
@@ -205,7 +205,7 @@ public sealed class RangeComparisonTests
             _bucket.LosesProposals = random.Next(4) == 0;
             Assert.Equal(1, _bucket.Upload(Change(number, [.. steps])).AppliedCount);
             if (!_bucket.LosesProposals) number++;
-            if (random.Next(40) == 0) _bucket.Replica.Tags.Clear();
+            if (random.Next(40) == 0) TagIndexes.Of(_bucket.Replica.Durable).Clear();
             if (random.Next(4) == 0) Repair();
         }
     }
@@ -231,8 +231,8 @@ public sealed class RangeComparisonTests
             open = [.. open.Skip(answers.Count), .. answers.SelectMany(DifferingChildren)];
         }
 
-        Assert.Null(_bucket.Replica.Tags.FindMismatch());
-        var names = _bucket.Replica.Keys.Where(key => key.SharedBucket == SharedBucket.Key).Select(key => key.Name);
+        Assert.Null(TagIndexes.Of(_bucket.Replica.Durable).FindMismatch());
+        var names = _bucket.Replica.Keys.Where(key => key.AtomicBucket == SharedBucket.Key).Select(key => key.Name);
         Assert.Equal(names.Order(StringComparer.Ordinal), _copy.Select(own => own.Document.Name).Order(StringComparer.Ordinal));
         Assert.All(_copy, own => Assert.Equal(_bucket.TextOf(own.Document.Name), TextOf(own.Document)));
         return (requests, received);

@@ -1,6 +1,7 @@
 using System.Text;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
@@ -16,11 +17,12 @@ internal sealed class SharedBucket
     public static readonly Key Key = Key.OfAtomicBucket("shops", "north");
     public static readonly DeviceName Till = new("ann", "till");
 
+    private readonly object[] _features = [DeviceSyncRules.Standard];
     private readonly Drafts _drafts;
 
     public SharedBucket()
     {
-        Replica = new Replica(TestReplicas.Id(0), now: () => Now.ToUnixTimeMilliseconds());
+        Replica = new Replica(TestReplicas.Id(0), new() { Features = new(_features) }, () => Now.ToUnixTimeMilliseconds());
         _drafts = Replica.NewDrafts(TestReplicas.Id(1));
         Mark = Register(Till).Mark;
     }
@@ -34,7 +36,7 @@ internal sealed class SharedBucket
 
     public bool LosesProposals { get; set; }
 
-    public DeviceRoom Room { get; set; } = new(ForMark: true, ForIndex: true);
+    public DraftRoom Room { get; set; } = new(ForKey: true, ForIndex: true);
 
     public DeviceSizes Sizes { get; set; } = new();
 
@@ -59,36 +61,37 @@ internal sealed class SharedBucket
     public void Delete(string name) => Replica.Write(DataType.Document, KeyOf(name), Operation.Delete.Instance);
 
     public string? TextOf(string name) =>
-        Replica.Read(KeyOf(name)) is DataValue.Document found ? Encoding.UTF8.GetString(found.Json.Span).Replace('"', '\'') : null;
+        Replica.Read(KeyOf(name)) is DocumentValue found ? Encoding.UTF8.GetString(found.Json.Span).Replace('"', '\'') : null;
 
-    public DeviceReply Register(DeviceName device) => Sync(new Operation.SyncDevice(device, [], []));
+    public DeviceReply Register(DeviceName device) => Sync(new SyncDevice(device, [], []));
 
-    public Operation.SyncDevice Request(IEnumerable<DeviceChange> changes, params RangeQuestion[] ranges) =>
+    public SyncDevice Request(IEnumerable<DeviceChange> changes, params RangeQuestion[] ranges) =>
         new(Till, [.. changes], ranges) { Mark = Mark, Epoch = 0 };
 
     public DeviceReply Upload(params IEnumerable<DeviceChange> changes) => Sync(Request(changes));
 
-    public DeviceReply Sync(Operation.SyncDevice request) => DeviceReplies.OfSync(Run(request.Checked(OperationLimits.Default)));
+    public DeviceReply Sync(SyncDevice request) => (DeviceReply)Run(request.Checked(OperationLimits.Default));
 
-    public IReadOnlyList<RedisReply> Run(Operation.OnDevices operation)
+    public OperationResult Run(OnDevices operation)
     {
         var result = TryRun(operation);
         Assert.Null(result.Error);
-        return result.Replies!;
+        return result.Result!;
     }
 
-    public StageResult TryRun(Operation.OnDevices operation)
+    public StageResult TryRun(OnDevices operation)
     {
         Assert.Null(operation.Complaint);
+        _features[0] = new DeviceSyncRules { Sizes = Sizes };
         _drafts.Start();
         var slicer = new Slicer(sliceBytes: 512);
         var bucket = new BucketDraft(_drafts, Target, new WriteContext(Now), long.MaxValue, slicer)
         {
-            Rules = new BucketRules { Devices = Sizes },
+            Room = Room,
             RetryWindow = TimeSpan.FromMinutes(5),
             Reaches = _ => true,
         };
-        var work = DeviceRunner.Run(bucket, operation, Room);
+        var work = operation.Draft(bucket);
         while (slicer.IsPaused) slicer.RunSlice();
 
         var result = work.GetResult();

@@ -1,7 +1,8 @@
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
-using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
+using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 
 namespace GossipCluster.Core.Tests.Data.Devices;
 
@@ -74,7 +75,7 @@ public sealed class UploadTests
     [Fact]
     public void Two_runs_that_both_create_a_total_both_count()
     {
-        var change = Change(1, Step("today", new Operation.EditDocument(Default("{'n':0}", Enter(("n", Increment(1)))))));
+        var change = Change(1, Step("today", new EditDocument(Default("{'n':0}", Enter(("n", Increment(1)))))));
 
         _bucket.Upload(change, change with { Run = 2, Needs = [0] });
 
@@ -174,7 +175,7 @@ public sealed class UploadTests
     {
         _bucket.Sizes = new() { DocumentsMax = 1000, IndexWorkMax = 100_000 };
         for (var i = 2; i < 1000; i++) _bucket.Put($"d{i}", "{}");
-        _bucket.Replica.Tags.Clear();
+        TagIndexes.Of(_bucket.Replica.Durable).Clear();
         var extra = Step("extra", Put("{}"));
         DeviceChange[] changes =
             [Change(1, Step("last", Put("{}"))), Change(2, extra), Sale(3), Change(4, extra, Step("d2", Operation.Delete.Instance))];

@@ -1,10 +1,11 @@
 using System.Text;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Queries;
-using GossipCluster.Core.Tests.Data.Types;
+using GossipCluster.Core.Tests.Data.Documents;
 
 namespace GossipCluster.Core.Tests.Data.Indexes;
 
@@ -79,7 +80,7 @@ public sealed class ReplicaIndexTests
         copies.Write(copies.B, DocumentSteps.Edit("/v", DocumentSteps.Increment(2)), life: life);
         DocumentCopies.Deliver(copies.B, first);
 
-        var member = new MemberItems(new IndexedMember("/v"), copies.B.Table, IndexRules.Default);
+        var member = new IndexedItems(new IndexedMember("/v"), copies.B.Table, IndexRules.Default);
         var sums = member.TextsOf(copies.B.Durable.Keys[DocumentCopies.Order], out _);
 
         Assert.Equal(["3", "3"], sums.Select(sum => Encoding.UTF8.GetString(sum.Span)));
@@ -126,8 +127,9 @@ public sealed class ReplicaIndexTests
 
     private ReplicaIndex Declare()
     {
-        _replica.Durable.Indexes = [new ReplicaIndex(new IndexDefinition("orders", 3, "/v"), _replica.Table, IndexRules.Default)];
-        return _replica.Durable.Indexes[0];
+        var definition = new IndexDefinition("orders", 3, "/v");
+        ReplicaIndexes.Declare(_replica.Durable, [new ReplicaIndex(definition, _replica.Table, IndexRules.Default)]);
+        return ReplicaIndexes.Of(_replica.Durable)[0];
     }
 
     private void Put(string name, string json) =>
@@ -136,7 +138,7 @@ public sealed class ReplicaIndexTests
     private void Write(string name, DocumentStep step, WriteId? id = null)
     {
         var context = new WriteContext(DateTimeOffset.UnixEpoch) { Id = id };
-        Assert.Null(_replica.Stage(DataType.Document, KeyOf(name), new Operation.EditDocument(step), context).Error);
+        Assert.Null(_replica.Stage(DataType.Document, KeyOf(name), new EditDocument(step), context).Error);
         _replica.Commit(_replica.Seal());
     }
 }

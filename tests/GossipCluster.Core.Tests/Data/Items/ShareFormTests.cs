@@ -31,13 +31,14 @@ public sealed class ShareFormTests
     {
         var (type, node, payload) = Forms[name];
 
-        var accepted = Enumerable.Range(2, payload.Length - 2).Where(length => type.CanHave(node, payload.AsSpan(0, length)));
+        var accepted = Enumerable.Range(2, payload.Length - 2)
+            .Where(length => ItemLayout.Of(type).CanHave(node, payload.AsSpan(0, length)));
 
         // A merged share begins with an ordinary share.
         Assert.Equal(name == "merged share" ? [Forms["share"].Payload.Length] : [], accepted);
-        Assert.True(type.CanHave(node, payload));
-        Assert.False(type.CanHave(node, [.. payload, 0]));
-        Assert.False(type.CanHave(node, [5, .. payload[1..]]));
+        Assert.True(ItemLayout.Of(type).CanHave(node, payload));
+        Assert.False(ItemLayout.Of(type).CanHave(node, [.. payload, 0]));
+        Assert.False(ItemLayout.Of(type).CanHave(node, [5, .. payload[1..]]));
     }
 
     [Fact]
@@ -45,8 +46,8 @@ public sealed class ShareFormTests
     {
         var subtotal = Forms["subtotal"].Payload;
 
-        Assert.False(DataType.SortedSet.CanHave(ItemPath.Element, subtotal));
-        Assert.False(DataType.Counter.CanHave(ItemPath.Write, subtotal));
+        Assert.False(ItemLayout.Of(DataType.SortedSet).CanHave(ItemPath.Element, subtotal));
+        Assert.False(ItemLayout.Of(DataType.Counter).CanHave(ItemPath.Write, subtotal));
     }
 
     [Fact(DisplayName = "A damaged delta with shares, folds or notes is refused with a reason, or its key can be read and written")]

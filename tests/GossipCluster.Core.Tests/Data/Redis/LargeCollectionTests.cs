@@ -62,7 +62,7 @@ public sealed class LargeCollectionTests
         var result = drafts.Run(DataType.Map, RedisKey.Key, RedisKey.Parse(command), RedisKey.ContextOf(0), Slicer.Unlimited).GetResult();
 
         Assert.Equal(reply, RedisKey.Text(result));
-        Assert.InRange(drafts.LastWork, 1, 4000);
+        Assert.InRange(drafts.Workspaces.Find<CommandRunner>()!.LastWork, 1, 4000);
     }
 
     [Fact]

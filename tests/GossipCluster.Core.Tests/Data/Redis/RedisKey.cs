@@ -39,11 +39,11 @@ internal static class RedisKey
     public static string Text(StageResult result) =>
         result.Error is { } error ? $"{error.Problem}" : string.Join("; ", result.Replies!.Select(Text));
 
-    public static Operation.RunCommands Parse(string commands)
+    public static RunCommands Parse(string commands)
     {
         var isAtomic = commands.StartsWith("MULTI", StringComparison.Ordinal);
         var words = commands.Split("; ").Skip(isAtomic ? 1 : 0).Select(command => Operation.Utf8(command.Split(' ')));
-        return new Operation.RunCommands([.. words], OnlyReads: false, R: 1, Seed: 1, isAtomic);
+        return new RunCommands([.. words], OnlyReads: false, R: 1, Seed: 1, isAtomic);
     }
 
     public static WriteContext ContextOf(long at, bool isPrimary = true) => new(

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Tests.Data.Redis;
 
@@ -10,13 +11,13 @@ public sealed class RoomAsTextTests
         RedisReply[] typed = [RedisReply.Ok, new RedisReply.RoomNeeded(800)];
         RedisReply[] asText = [RedisReply.Ok, new RedisReply.Failure("LARGE 800")];
 
-        Assert.Equal(typed, RoomAsText.Read(asText));
+        Assert.Equal(typed, ((RedisReplies)new RedisReplies(asText).WithRoomFromText()).Items);
     }
 
     [Fact]
     public void A_refusal_has_the_text_of_the_previous_release()
     {
-        var asText = ReplyRoom.RefusalFor(1) with { Sentence = "LARGE 800", RoomNeeded = null };
+        var asText = OperationError.NeedsRoom(1) with { Sentence = "LARGE 800", RoomNeeded = null };
 
         Assert.Equal(800, RoomAsText.Read(asText).RoomNeeded);
     }
@@ -29,6 +30,6 @@ public sealed class RoomAsTextTests
     {
         RedisReply[] replies = [new RedisReply.Failure(text)];
 
-        Assert.Equal(replies, RoomAsText.Read(replies));
+        Assert.Equal(replies, ((RedisReplies)new RedisReplies(replies).WithRoomFromText()).Items);
     }
 }

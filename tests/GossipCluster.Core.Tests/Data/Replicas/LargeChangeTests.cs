@@ -145,7 +145,7 @@ public sealed class LargeChangeTests
     private static Operation.UpdateMap InField(string name, int from) => Operation.UpdateField(DataType.Set, name, new Operation.UpdateSet(Names(from, 2_000), []));
 
     /// <summary>Commands are separated by semicolons. # stands for 2,000 numbers, and ## for 4,000.</summary>
-    private static Operation.RunCommands Commands(string line) => new(
+    private static RunCommands Commands(string line) => new(
         [.. line.Split("; ").Select(command => Operation.Utf8([.. command.Split(' ').SelectMany(word => word[0] == '#' ? Texts(0, 2_000 * word.Length) : [word])]))], false, 1, 7, IsAtomic: true);
 
     private static string TextOf(IReadOnlyList<RedisReply>? replies)

@@ -1,5 +1,7 @@
 using CsCheck;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 
@@ -33,7 +35,7 @@ public sealed class OperationWireTests
             [FieldName.Of(DataType.Register, "gone")]),
         new Operation.UpdateList(Operation.Utf8("first"), Operation.Utf8("a", "b")) { Remove = Operation.Utf8("c") },
         new Operation.UpdateSortedSet([new ScoredMember("m"u8.ToArray(), double.NegativeInfinity)], Operation.Utf8("n")) { IsIncrement = true },
-        new Operation.RunCommands([Operation.Utf8("INCRBY", "2"), Operation.Utf8("GET")], OnlyReads: false, R: 2, Seed: 7),
+        new RunCommands([Operation.Utf8("INCRBY", "2"), Operation.Utf8("GET")], OnlyReads: false, R: 2, Seed: 7),
         Operation.Delete.Instance,
         Operation.Delete.Instance.After(Seen),
         Operation.RemoveField(DataType.Counter, "n").After(Seen),
@@ -42,11 +44,11 @@ public sealed class OperationWireTests
         new Operation.Conditional(Inner: null),
         new Operation.Replace(new Operation.ChangeLimit(-3, Initial: 100)),
         new Operation.Conditional(new Operation.Replace(Operation.AddToSet("a")) { ExpiresAt = DateTimeOffset.UnixEpoch.AddYears(130) }),
-        new Operation.RunInBucket([Operation.Utf8("RENAME", "a", "b"), [Long, Long]], Seed: 7, IsTransaction: true)
+        new RunInBucket([Operation.Utf8("RENAME", "a", "b"), [Long, Long]], Seed: 7, IsTransaction: true)
         {
-            Grows = true, Room = 900, Patience = TimeSpan.FromSeconds(1), Id = new RequestId(5, 6, IsRepeat: true),
+            Grows = true, Room = 900, WaitTime = TimeSpan.FromSeconds(1), Id = new RequestId(5, 6, IsRepeat: true),
         },
-        new Operation.AtomicBatch(
+        new AtomicBatch(
             DataType.Counter,
             [
                 new BatchStep(
@@ -80,7 +82,7 @@ public sealed class OperationWireTests
     [Fact]
     public void There_is_a_form_for_every_operation() =>
         Assert.Equal(
-            typeof(Operation).GetNestedTypes().Count(type => !type.IsAbstract),
+            typeof(Operation).Assembly.GetExportedTypes().Count(type => !type.IsAbstract && type.IsSubclassOf(typeof(Operation))),
             Operations.Select(operation => operation.GetType()).Distinct().Count());
 
     [Fact(DisplayName = "Truncated, changed or random bytes are refused with a reason or are a valid operation, and never throw")]

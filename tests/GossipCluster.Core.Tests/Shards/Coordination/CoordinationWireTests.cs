@@ -1,5 +1,7 @@
 using CsCheck;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
@@ -19,6 +21,12 @@ public sealed class CoordinationWireTests
     private static readonly Term Term = new(2, TestReplicas.Id(0));
     private static readonly VoterState Voters = Paxos.VoterStateTests.Example;
 
+    private static readonly RedisReplies Replies = new(
+    [
+        RedisReply.Ok, RedisReply.Nil, new RedisReply.Failure("ERR no"), new RedisReply.RoomNeeded(800),
+        RedisReply.Many([RedisReply.Of(-1), RedisReply.Many([RedisReply.Of("a"), new RedisReply.Real(1.5)], ReplyShape.Pairs)]),
+    ]);
+
     private static readonly CallMessage[] Messages =
     [
         new CoordinationMessage.Forward(1, Key, DataType.Counter, new Operation.Increment(3), new WriteQuorum(3, 2, 2, 0, 1), TimeSpan.FromSeconds(5), TimeSpan.FromDays(400), null, false, null, null),
@@ -34,8 +42,7 @@ public sealed class CoordinationWireTests
             1, Key, DataType.Set, Operation.Touch.Instance, new WriteQuorum(3, 2, 2, 0, 1) { InAllRegions = true },
             TimeSpan.FromSeconds(5), TimeSpan.Zero, null,
             false, null, new TimeToLive(Default: null, TimeSpan.FromSeconds(1))),
-        new CoordinationMessage.RelayedReplies(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [
-            RedisReply.Ok, RedisReply.Nil, new RedisReply.Failure("ERR no"), RedisReply.Many([RedisReply.Of(-1), RedisReply.Many([RedisReply.Of("a"), new RedisReply.Real(1.5)], ReplyShape.Pairs)])]),
+        new CoordinationMessage.RelayedReplies(2, new WriteOutcome.Written(2, 1, 2, true), Clock, Replies),
         new CoordinationMessage.Forward(
             1, Key, DataType.Set, new Operation.Conditional(null), new WriteQuorum(3, 2, 2, 0, 0), TimeSpan.FromSeconds(5), TimeSpan.Zero,
             null, true, null, null) { Decides = true },
@@ -56,7 +63,7 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.BarrierRequest(3, 17),
         new CoordinationMessage.BarrierReply(3, Behind: true, Clock),
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
-        new CoordinationMessage.TypedReplies(new(2, new WriteOutcome.Written(2, 1, 2, true), Clock, [new RedisReply.RoomNeeded(800)])),
+        new CoordinationMessage.TypedReplies(new(2, new WriteOutcome.Written(2, 1, 2, true), Clock, Replies)),
         new CoordinationMessage.RoomRefusal(3, 800),
         new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(0, null, Clock), new(7, Clock)]),
         new IndexReply(3, 2, [new(7, IndexState.Behind, Clock, Clock)], [new([2, 0, 97], 500)], [new([0, 98], 0)]),
@@ -113,6 +120,27 @@ public sealed class CoordinationWireTests
         times: 20_000);
 
     [Fact]
+    public void Only_an_operation_with_its_form_reads_a_result()
+    {
+        var encoded = new EncodedResult(Bytes(Replies));
+
+        Assert.Equal(encoded.Bytes, Bytes(Assert.IsType<RedisReplies>(encoded.ReadFor(new RunInBucket([], 0, false)))));
+        Assert.Null(encoded.ReadFor(new NoteRestore()));
+        Assert.Null(encoded.ReadFor(Operation.Delete.Instance));
+    }
+
+    [Fact]
+    public void Untrusted_results_are_read_or_refused() => Property.ForAll(
+        Hostile.Mutations([Bytes(Replies), Bytes(new RosterChange(1)), Bytes(new DevicePage(0, [], HasMore: false))]),
+        bytes =>
+        {
+            Operation[] operations = [new RunInBucket([], 0, false), new NoteRestore(), new ListDevices(null, 1)];
+            var results = operations.Select(new EncodedResult(bytes).ReadFor).OfType<OperationResult>();
+            Assert.All(results, result => Assert.Equal(bytes, Bytes(result)));
+        },
+        times: 2_000);
+
+    [Fact]
     public void The_numbers_of_refusal_reasons_do_not_change() => Assert.Equal(
         [RefusalReason.ConnectionRefused, RefusalReason.Busy, RefusalReason.HintsFull, RefusalReason.NotAPrimary,
             RefusalReason.NotSynced, RefusalReason.StorageUnavailable, RefusalReason.Late, RefusalReason.MemoryFull],
@@ -142,6 +170,13 @@ public sealed class CoordinationWireTests
         var replica = TestReplicas.New(0);
         replica.Write(DataType.Counter, Key, new Operation.Increment(7));
         return replica.StateOf(Key);
+    }
+
+    private static byte[] Bytes(OperationResult result)
+    {
+        var writer = new WireWriter();
+        result.Write(writer);
+        return writer.ToArray();
     }
 
     private static byte[] Bytes(CallMessage message)

@@ -102,8 +102,8 @@ public sealed class CapacityTests
     public void Indexes_tags_and_marks_count_for_the_memory_of_their_bucket()
     {
         AddIndex();
-        _replica.Tags.KeysOfType(Order);
-        _replica.Tags.Use(Order.HiddenSibling([]), now: 0, recentSumsMin: 0);
+        TagIndexes.Of(_replica.Durable).KeysOfType(Order);
+        TagIndexes.Of(_replica.Durable).Use(Order.HiddenSibling([]), now: 0, recentSumsMin: 0);
         Register("ann", count: 2);
         for (var i = 0; i < 1000; i++) Write(Key.Of("shops", i < 990 ? "north" : "south", $"k{i}").ToAtomic(), Put($"{{'n':{i}}}"));
 
@@ -130,7 +130,7 @@ public sealed class CapacityTests
     private ReplicaIndex AddIndex()
     {
         var index = new ReplicaIndex(new IndexDefinition("shops", 3, "/n"), _replica.Table, IndexRules.Default);
-        _replica.Durable.Indexes = [index];
+        ReplicaIndexes.Declare(_replica.Durable, [index]);
         while (!index.IsBuilt) index.BuildStep(_replica.Durable.Keys);
         return index;
     }

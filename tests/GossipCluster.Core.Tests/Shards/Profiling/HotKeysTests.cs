@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
@@ -36,7 +37,7 @@ public sealed class HotKeysTests
     [Fact]
     public void Few_requests_are_counted_exactly_and_forgotten_after_a_minute()
     {
-        _keys.Add(Hot, new Operation.RunCommands(Words("GET", "SET v", "GET", "TYPE", "MEMORY.USAGE"), false, 2, 0), 1, TimeSpan.Zero);
+        _keys.Add(Hot, new RunCommands(Words("GET", "SET v", "GET", "TYPE", "MEMORY.USAGE"), false, 2, 0), 1, TimeSpan.Zero);
         _keys.Add(Hot, Operation.Delete.Instance, 1, TimeSpan.FromSeconds(30));
 
         Assert.Equal([new KeyTraffic(Hot, Reads: 2, Writes: 2)], _keys.Read(TimeSpan.FromSeconds(59)).Summed().Keys);
@@ -49,7 +50,7 @@ public sealed class HotKeysTests
     {
         var commands = Words("get a", "RENAME a b", "EVAL.WRITE 0 text 1 a", "EVAL.WRITE 0 text 0 argument", "DBSIZE", "GET", "NEW a");
 
-        _keys.Add(Key.OfAtomicBucket("jobs", "16"), new Operation.RunInBucket(commands, 0, false), weight: 64, TimeSpan.Zero);
+        _keys.Add(Key.OfAtomicBucket("jobs", "16"), new RunInBucket(commands, 0, false), weight: 64, TimeSpan.Zero);
 
         Assert.Equal([new KeyTraffic(Key.Of("jobs", "16", "a").ToAtomic(), Reads: 1, Writes: 2)], _keys.Read(TimeSpan.Zero).Keys);
     }

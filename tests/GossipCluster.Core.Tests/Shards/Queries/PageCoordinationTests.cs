@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -93,7 +94,7 @@ public sealed class PageCoordinationTests
         new(IndexPosition.Of(IndexValue.OfNumber(Encoding.UTF8.GetBytes($"{value}")), Encoding.UTF8.GetBytes(name)), Bytes: 10);
 
     private static ReadReply Found(int value) =>
-        new ReadReply.Found(new DataValue.Document(Encoding.UTF8.GetBytes($$"""{"v":{{value}}}""")), DotSet.Empty);
+        new ReadReply.Found(new DocumentValue(Encoding.UTF8.GetBytes($$"""{"v":{{value}}}""")), DotSet.Empty);
 
     private QueryStep.Read Scan(params IndexEntry[] entries)
     {

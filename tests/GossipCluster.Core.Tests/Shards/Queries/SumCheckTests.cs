@@ -2,7 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Queries;
-using GossipCluster.Core.Tests.Data.Types;
+using GossipCluster.Core.Tests.Data.Documents;
 
 namespace GossipCluster.Core.Tests.Shards.Queries;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
@@ -19,7 +20,7 @@ public sealed class SyncEndpointsTests : IDisposable
     private readonly TaskCompletionSource _release = new();
     private readonly SemaphoreSlim _arrived = new(0);
     private DocumentRequests _shop = null!;
-    private Operation.SyncDevice? _last;
+    private SyncDevice? _last;
 
     public void Dispose() => _arrived.Dispose();
 
@@ -103,7 +104,7 @@ public sealed class SyncEndpointsTests : IDisposable
         _shop = new DocumentRequests(node.Address, "tills");
         node.Store.OnWriteAsync = async command =>
         {
-            if (command.Operation is not Operation.SyncDevice sync) return null;
+            if (command.Operation is not SyncDevice sync) return null;
 
             _last = sync;
             _arrived.Release();

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
@@ -141,7 +142,7 @@ public sealed class PurgeTests
 
     private void RunInBucket(string words)
     {
-        var run = new Operation.RunInBucket([Operation.Utf8(words.Split(' '))], Seed: 1, IsTransaction: true);
+        var run = new RunInBucket([Operation.Utf8(words.Split(' '))], Seed: 1, IsTransaction: true);
         var command = new WriteCommand(Key.OfAtomicBucket("redis-atomic", "16"), DataType.Map, run, new WriteQuorum(3, 2, 2, 0, 0))
         {
             Timeout = TimeSpan.FromSeconds(10), TimeToLive = new TimeToLive(TimeToLive.Never), Deciding = Deciding.Always,

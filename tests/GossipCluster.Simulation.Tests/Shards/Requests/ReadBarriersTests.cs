@@ -93,7 +93,7 @@ public sealed class ReadBarriersTests
         var world = new Scenario(Mutant.None, nodes: 3, n: 3);
         var questions = world.Hold<CoordinationMessage.BarrierRequest>();
         SimRequest[] requests = [new(), new(), new()];
-        var read = new Operation.RunCommands([Operation.Utf8("SCARD")], OnlyReads: true, R: 2, Seed: 1);
+        var read = new RunCommands([Operation.Utf8("SCARD")], OnlyReads: true, R: 2, Seed: 1);
         var command = new WriteCommand(Members, DataType.Map, read, new WriteQuorum(3, 2, 2, 0, 0)) { TimeToLive = null };
 
         world[0].Do(shard => Array.ForEach(requests, request => shard.Write(request, command, new ReplicaAddress(3, 0), trace: null)));
@@ -210,7 +210,7 @@ public sealed class ReadBarriersTests
     /// <summary>Counts the members of the set, and of 30 sets that do not exist.</summary>
     private static List<SimRequest> CountInOneTurn(Scenario world, SimNode node)
     {
-        var read = new Operation.RunCommands([Operation.Utf8("SCARD")], OnlyReads: true, R: 2, Seed: 1);
+        var read = new RunCommands([Operation.Utf8("SCARD")], OnlyReads: true, R: 2, Seed: 1);
         List<SimRequest> requests = [];
         node.Do(shard =>
         {

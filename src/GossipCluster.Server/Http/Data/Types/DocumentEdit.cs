@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using GossipCluster.Client.Edits;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 
@@ -20,7 +21,7 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         ReadParts(ref parser);
         SortDisjoint(ref parser);
         if (parser.HasFailed) return Operation.Delete.Instance;
-        return new Operation.EditDocument(StepOf(CollectionsMarshal.AsSpan(_changes), level: 0)) { Expect = _expected };
+        return new EditDocument(StepOf(CollectionsMarshal.AsSpan(_changes), level: 0)) { Expect = _expected };
     }
 
     protected override void TakeRoot() => _place = JsonPointer.Root;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Client.Edits;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Messages;
@@ -27,7 +28,7 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
 
     /// <summary>Reads a body that is only a document or a merge patch.</summary>
     public static Operation ReadBare(ref OperationParser parser, BodyForm form) =>
-        new Operation.EditDocument(DocumentValues.ReadRoot(ref parser, isPatch: form == BodyForm.MergePatch));
+        new EditDocument(DocumentValues.ReadRoot(ref parser, isPatch: form == BodyForm.MergePatch));
 
     /// <summary>About how many steps and elements an operation has, without taking memory. An array that is set is one step.</summary>
     public static int CountMembers(ReadOnlySpan<byte> operation, JsonReaderOptions options)
@@ -64,9 +65,9 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
     public override Operation Read(ref OperationParser parser, int depth) =>
         depth == 0 ? new DocumentEdit().Read(ref parser) : parser.Invalid(Type, parser.Start);
 
-    public override void Write(JsonBuffer json, DataValue value, bool allVersions) => json.Raw(((DataValue.Document)value).Json.Span);
+    public override void Write(JsonBuffer json, DataValue value, bool allVersions) => json.Raw(((DocumentValue)value).Json.Span);
 
-    protected override long Measure(DataValue value, int countMax) => ((DataValue.Document)value).Json.Length;
+    protected override long Measure(DataValue value, int countMax) => ((DocumentValue)value).Json.Length;
 
     private static int CountElements(ref Utf8JsonReader reader, bool arePointers)
     {

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data.Types;

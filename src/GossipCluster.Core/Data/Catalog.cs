@@ -1,0 +1,44 @@
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data;
+
+/// <summary>Registers the data types, and the operations that belong to no data type.</summary>
+/// <remarks>Only this class is both used by the kernel and names features. The kernel asks it what a stored or sent number means.</remarks>
+internal static class Catalog
+{
+    /// <summary>A <see cref="TypeDefinition"/> for each <see cref="DataType"/>.</summary>
+    public static IReadOnlyList<ItemLayout> Layouts { get; } =
+    [
+        new CounterType(),
+        new SetType(DataType.Set),
+        new SetType(DataType.GSet),
+        new RegisterType(),
+        new FlagType(),
+        new HllType(),
+        new MapType(),
+        new LimitType(),
+        new ListType(),
+        new SortedSetType(),
+        new DocumentType(),
+    ];
+
+    /// <summary>The binary form for an <see cref="Operation.Code"/>; null for the operations of data types and of the kernel.</summary>
+    public static ICase<Operation>? FormOf(byte code) => code switch
+    {
+        OnDevices.WireCode => DeviceWire.Form,
+        AtomicBatch.WireCode => AtomicBatch.Form,
+        RunInBucket.WireCode => RunInBucket.Form,
+        RunCommands.WireCode => RunCommands.Form,
+        _ => null,
+    };
+
+    /// <summary>True in the two bucket types that hold the databases of Redis clients.</summary>
+    public static bool MayBeHuge(Key key, DataType type) =>
+        type == DataType.Map && (key.TypeBytes.SequenceEqual("redis"u8) || key.TypeBytes.SequenceEqual("redis-atomic"u8));
+}

@@ -1,0 +1,85 @@
+using System.Text;
+using System.Text.Unicode;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Devices;
+
+/// <summary>Operations on documents that a device has made together. All take effect once, or none does.</summary>
+/// <param name="Run">The random id of the start of the application that made the change.</param>
+/// <param name="Start">The place of that run among the runs of the device, from 1.</param>
+/// <param name="Number">The place of the change in its run, from 1 and without gaps.</param>
+/// <param name="Steps">The operations.</param>
+public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyList<BatchStep> Steps)
+{
+    private static readonly ChangeRefusal BadName = new("bad-key", $"The name of a document has 1 to {Key.NameBytesMax} bytes.");
+    private static readonly ChangeRefusal BadStep = new("bad-operation", "A device can only write and delete documents.");
+
+    /// <summary>Set if the change was refused on its way here. That counts only if no earlier attempt was processed.</summary>
+    public ChangeRefusal? Refusal { get; init; }
+
+    /// <summary>The positions of earlier changes in the same request. Unless they were applied, this one is refused.</summary>
+    public IReadOnlyList<int> Needs { get; init; } = [];
+
+    /// <summary>Replaces steps that no state would accept by a refusal, so that they do not hold up the changes after them.</summary>
+    internal DeviceChange Checked(OperationLimits limits) =>
+        (Refusal ?? RefuseSteps(limits)) is { } refusal ? this with { Steps = [], Refusal = refusal.Shortened() } : this;
+
+    private ChangeRefusal? RefuseSteps(OperationLimits limits)
+    {
+        if (Steps.Any(step => Encoding.UTF8.GetByteCount(step.Name) is 0 or > Key.NameBytesMax)) return BadName;
+        if (Steps.Any(step => step.ReturnsValue || step.Operation.Inner is not (EditDocument or Operation.Delete)))
+            return BadStep;
+
+        var error = OperationValidator.Check(DataType.Document, new AtomicBatch(DataType.Document, Steps), limits);
+        return error is null ? null : ChangeRefusal.Of(error, Steps);
+    }
+}
+
+/// <summary>Why a change of a device has no effect.</summary>
+/// <param name="Error">A title for programs.</param>
+/// <param name="Message">The reason, for people.</param>
+public sealed record ChangeRefusal(string Error, string Message)
+{
+    internal static readonly Form<ChangeRefusal> Form = Forms.Fields(
+        Forms.Text(ErrorBytesMax), Forms.Text(MessageBytesMax),
+        (error, message) => new ChangeRefusal(error, message), refusal => (refusal.Error, refusal.Message));
+
+    private const int ErrorBytesMax = 64;
+    private const int MessageBytesMax = 256;
+    private const int NameBytesMax = 80;
+
+    /// <summary>The sentence names the document before the reason, so a long name is cut first.</summary>
+    internal static ChangeRefusal Of(OperationError error, IReadOnlyList<BatchStep> steps)
+    {
+        var sentence = error.Sentence;
+        foreach (var name in steps.Select(step => step.Name).Where(name => Encoding.UTF8.GetByteCount(name) > NameBytesMax))
+            sentence = sentence.Replace($"\"{name}\"", $"\"{Cut(name, NameBytesMax)}…\"", StringComparison.Ordinal);
+        return new ChangeRefusal(TitleOf(error.Problem), sentence).Shortened();
+    }
+
+    /// <summary>Cuts both texts to what a mark stores.</summary>
+    internal ChangeRefusal Shortened() => new(Cut(Error, ErrorBytesMax), Cut(Message, MessageBytesMax));
+
+    private static string TitleOf(OperationProblem problem) => problem switch
+    {
+        OperationProblem.NotPresent => "not-found",
+        OperationProblem.ConditionFailed => "condition-failed",
+        OperationProblem.GuardFailed => "guard-failed",
+        OperationProblem.NoParent or OperationProblem.WrongKind => "document-mismatch",
+        OperationProblem.CounterOverflow => "counter-overflow",
+        OperationProblem.TooLarge => "operation-too-large",
+        OperationProblem.TooDeep => "too-deep",
+        _ => "bad-operation",
+    };
+
+    private static string Cut(string text, int bytesMax)
+    {
+        Span<byte> room = stackalloc byte[bytesMax];
+        Utf8.FromUtf16(text, room, out var fittingChars, out _);
+        return text[..fittingChars];
+    }
+}

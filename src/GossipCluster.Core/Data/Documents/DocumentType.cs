@@ -1,0 +1,68 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Documents;
+
+/// <summary>What documents declare to the kernel (docs/design.md#0076).</summary>
+internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMembers
+{
+    public override bool HasOwnNotes => true;
+
+    public override bool IsPacked => true;
+
+    public override bool HasParts => true;
+
+    public override bool HasIncrements => true;
+
+    public override bool WritesAfterBarrier => true;
+
+    /// <summary>A member cannot be read without the markers above it, and no object may lose only some of its members.</summary>
+    public override bool PartsNeedEachOther => true;
+
+    /// <summary>The deepest member can still have a counter.</summary>
+    public override int DepthMax => OperationLimits.DepthMax + 1;
+
+    public override int? ElementBytes => DocumentPath.PositionBytes;
+
+    public override ISweeper Sweeper { get; } = new Orphans();
+
+    /// <summary>The longest scalar or array. Concurrent appends can exceed it, so a replacement takes more.</summary>
+    public static int MemberBytesMax(OperationLimits limits) =>
+        limits.IsForReplacement ? limits.OperationBytesMax : limits.RegisterBytesMax;
+
+    public override ValueBuilder NewValue() => new DocumentBuilder();
+
+    public override Operation ReadOperation(ref WireReader reader, int depth) => DocumentWire.Read(ref reader);
+
+    public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) =>
+        ValueTag.Add(tag, ((DocumentValue)value).Json.Span);
+
+    public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => LeadingId(payload);
+
+    public MemberItems ItemsOf(IndexedMember member, ReplicaTable table, IndexRules rules) => new IndexedItems(member, table, rules);
+
+    public override bool CanContain(ItemLayout field) => field.Type is DataType.Document or DataType.Counter;
+
+    /// <summary>A document exists only with a marker, which comes before its members.</summary>
+    public override bool CanMakeKeyExist(ReadOnlySpan<byte> path) => path[1] <= ItemPath.Value;
+
+    public override DotSet? LimitOfRemoves(DotSet? observed, OperationStager stager) =>
+        DocumentRules.In(stager.Settled.Features).LimitOfRemoves(observed);
+
+    public override OwnNotes ReadOwnNotes(ItemTree tree, byte root, KeyNotes notes) => new DocumentNotes(tree, root, notes);
+
+    public override IRemoveNotes NewRemoveNotes(OperationStager stager, DeltaBuilder delta, DotSet.Builder stagedClock) =>
+        new SupersededVersions(stager, delta, stagedClock);
+
+    public override void AddOwners(in ItemView item, DotSet.Builder owners)
+    {
+        if (!DocumentPath.MayHaveOwners(item.Path)) return;
+        foreach (var owner in new DocumentItem(item.Payload).Owners) owners.Add(owner.Dots);
+    }
+
+    protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) => DocumentItem.IsValid(node, payload);
+}

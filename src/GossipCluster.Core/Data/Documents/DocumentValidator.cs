@@ -1,0 +1,94 @@
+using System.Text;
+using System.Text.Unicode;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Data.Documents.DocumentStep;
+
+namespace GossipCluster.Core.Data.Documents;
+
+/// <summary>Checks the names, the nesting, the texts and the size of an edit, before it sees the document.</summary>
+internal static class DocumentValidator
+{
+    public static readonly OperationError Undecided = Invalid("An edit with 'expect' or 'at_least' must decide.");
+
+    private static readonly OperationError TooDeep =
+        new(OperationProblem.TooDeep, $"Objects are nested more than {OperationLimits.DepthMax} deep.", DataType.Document);
+
+    public static OperationError? Check(EditDocument edit, ref OperationBudget budget)
+    {
+        if (edit.Root is not (OnMembers or Default { Initial: SetObject, Then: null or OnMembers }))
+            return Invalid("A document must be an object.");
+
+        foreach (var (path, json) in edit.Expect)
+        {
+            if (path.Count > OperationLimits.DepthMax) return TooDeep;
+            budget.Spend(path.Sum(name => name.Length));
+            if (!json.IsEmpty && CheckText(json.Span, pathBytes: 0, ref budget) is { } error) return error;
+        }
+
+        return Check(edit.Root, depth: 0, pathBytes: 0, ref budget);
+    }
+
+    /// <summary>Each item stores the names of all objects above it, so <paramref name="pathBytes"/> count for each step.</summary>
+    private static OperationError? Check(DocumentStep step, int depth, int pathBytes, ref OperationBudget budget)
+    {
+        switch (step)
+        {
+            case Set { Json.Span: [(byte)'{', ..] }:
+                return Invalid("An object must be set member by member.");
+            case Set set:
+                return CheckText(set.Json.Span, pathBytes, ref budget);
+            case Default { Initial: Set or SetObject, Then: not Default } given:
+                return Check(given.Initial, depth, pathBytes, ref budget)
+                    ?? (given.Then is null ? null : Check(given.Then, depth, pathBytes, ref budget));
+            case Default:
+                return Invalid("A default must be one value.");
+            case Append append:
+                budget.Spend(pathBytes);
+                return CheckElements(append, ref budget);
+            case OnMembers inner:
+                budget.Spend(pathBytes);
+                return depth < OperationLimits.DepthMax ? CheckMembers(inner, depth, pathBytes, ref budget) : TooDeep;
+            default:
+                budget.Spend(pathBytes);
+                return null;
+        }
+    }
+
+    private static OperationError? CheckMembers(OnMembers inner, int depth, int pathBytes, ref OperationBudget budget)
+    {
+        var names = inner.Members.Count > 1 ? new HashSet<ReadOnlyMemory<byte>>(inner.Members.Count, ElementList.ByContent) : null;
+        foreach (var (name, step) in inner.Members)
+        {
+            if (name.Length > OperationLimits.FieldNameBytesMax)
+                return Invalid($"The name of a member has {name.Length} bytes; at most {OperationLimits.FieldNameBytesMax} are allowed.");
+            if (!Utf8.IsValid(name.Span)) return Invalid("The name of a member is not UTF-8.");
+            if (names?.Add(name) == false) return Invalid($"The member '{Encoding.UTF8.GetString(name.Span)}' occurs twice.");
+            if (inner is SetObject && step is not (Set or SetObject)) return Invalid("The members of a new object must be values.");
+            if (Check(step, depth + 1, pathBytes + name.Length, ref budget) is { } error) return error;
+        }
+
+        return null;
+    }
+
+    private static OperationError? CheckElements(Append append, ref OperationBudget budget)
+    {
+        foreach (var element in append.Elements)
+        {
+            if (CheckText(element.Span, pathBytes: 0, ref budget) is { } error) return error;
+        }
+
+        return null;
+    }
+
+    private static OperationError? CheckText(ReadOnlySpan<byte> text, int pathBytes, ref OperationBudget budget)
+    {
+        budget.Spend(pathBytes + text.Length);
+        var bytesMax = DocumentType.MemberBytesMax(budget.Limits);
+        if (text.Length > bytesMax)
+            return OperationError.TooLarge($"A value has {text.Length} bytes; at most {bytesMax} are allowed.", DataType.Document);
+        return DocumentText.IsValid(text) ? null : Invalid($"A value is not compact JSON of at most {OperationLimits.DepthMax} levels.");
+    }
+
+    private static OperationError Invalid(string sentence) => new(OperationProblem.BadField, sentence, DataType.Document);
+}

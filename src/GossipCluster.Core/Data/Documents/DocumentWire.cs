@@ -1,0 +1,120 @@
+using System.Diagnostics;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
+using static GossipCluster.Core.Data.Documents.DocumentStep;
+
+namespace GossipCluster.Core.Data.Documents;
+
+/// <summary>The binary form of an <see cref="EditDocument"/>: its tree of steps, then its expectations.</summary>
+internal static class DocumentWire
+{
+    // Each level of a document can have a default and the step that follows it.
+    private const int NestingMax = 2 * (OperationLimits.DepthMax + 1);
+
+    private enum Kind : byte
+    {
+        Set = 1,
+        SetObject = 2,
+        Merge = 3,
+        Enter = 4,
+        Remove = 5,
+        Increment = 6,
+        Append = 7,
+        Default = 8,
+    }
+
+    public static void Write(WireWriter writer, EditDocument edit)
+    {
+        Write(writer, edit.Root);
+        writer.WriteCount(edit.Expect.Count);
+        foreach (var (path, json) in edit.Expect)
+        {
+            ElementList.Write(writer, path);
+            writer.WritePrefixed(json.Span);
+        }
+    }
+
+    public static EditDocument Read(ref WireReader reader)
+    {
+        var root = ReadStep(ref reader, nesting: 0);
+        var expect = new List<Expectation>();
+        for (var left = reader.ReadCount(2); left > 0 && !reader.Failed; left--)
+            expect.Add(new Expectation(ElementList.Read(ref reader), reader.ReadPrefixed().ToArray()));
+        return new EditDocument(root) { Expect = expect };
+    }
+
+    private static void Write(WireWriter writer, DocumentStep step)
+    {
+        writer.WriteByte((byte)KindOf(step));
+        switch (step)
+        {
+            case Set set:
+                writer.WritePrefixed(set.Json.Span);
+                break;
+            case OnMembers inner:
+                writer.WriteCount(inner.Members.Count);
+                foreach (var member in inner.Members)
+                {
+                    writer.WritePrefixed(member.Name.Span);
+                    Write(writer, member.Step);
+                }
+
+                break;
+            case Increment increment:
+                writer.WriteSigned(increment.By);
+                Forms.Flag.Write(writer, increment.AtLeast is not null);
+                if (increment.AtLeast is { } least) writer.WriteSigned(least);
+                break;
+            case Append append:
+                ElementList.Write(writer, append.Elements);
+                break;
+            case Default given:
+                Write(writer, given.Initial);
+                Forms.Flag.Write(writer, given.Then is not null);
+                if (given.Then is not null) Write(writer, given.Then);
+                break;
+        }
+    }
+
+    private static Kind KindOf(DocumentStep step) => step switch
+    {
+        Set => Kind.Set,
+        SetObject => Kind.SetObject,
+        Merge => Kind.Merge,
+        Enter => Kind.Enter,
+        Remove => Kind.Remove,
+        Increment => Kind.Increment,
+        Append => Kind.Append,
+        Default => Kind.Default,
+        _ => throw new UnreachableException($"No form for step {step.GetType().Name}."),
+    };
+
+    private static DocumentStep ReadStep(ref WireReader reader, int nesting)
+    {
+        var kind = (Kind)reader.ReadByte();
+        if (!Enum.IsDefined(kind) || nesting > NestingMax) reader.Fail("a step of a document, not nested too deeply");
+        if (reader.Failed) return new Remove();
+
+        var below = nesting + 1;
+        return kind switch
+        {
+            Kind.Set => new Set(reader.ReadPrefixed().ToArray()),
+            Kind.SetObject => new SetObject(ReadMembers(ref reader, below)),
+            Kind.Merge => new Merge(ReadMembers(ref reader, below)),
+            Kind.Enter => new Enter(ReadMembers(ref reader, below)),
+            Kind.Increment => new Increment(reader.ReadSigned()) { AtLeast = Forms.Flag.Read(ref reader) ? reader.ReadSigned() : null },
+            Kind.Append => new Append(ElementList.Read(ref reader)),
+            Kind.Default => new Default(ReadStep(ref reader, below), Forms.Flag.Read(ref reader) ? ReadStep(ref reader, below) : null),
+            _ => new Remove(),
+        };
+    }
+
+    private static List<MemberStep> ReadMembers(ref WireReader reader, int nesting)
+    {
+        var members = new List<MemberStep>();
+        for (var left = reader.ReadCount(2); left > 0 && !reader.Failed; left--)
+            members.Add(new MemberStep(reader.ReadPrefixed().ToArray(), ReadStep(ref reader, nesting)));
+        return members;
+    }
+}

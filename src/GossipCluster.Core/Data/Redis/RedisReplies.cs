@@ -1,0 +1,37 @@
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Redis;
+
+/// <summary>The result of Redis commands.</summary>
+/// <param name="Items">Only the first commands of a pipeline may have run. The caller then sends the others again.</param>
+public sealed record RedisReplies(IReadOnlyList<RedisReply> Items) : OperationResult
+{
+    internal static readonly Form<RedisReplies> Form =
+        Forms.ListOf(RedisReply.Form).As(items => new RedisReplies(items), replies => replies.Items);
+
+    /// <inheritdoc/>
+    public override long Size => Items.Sum(reply => reply.Size);
+
+    internal override bool HasData => Items.Any(ContainsData);
+
+    internal override void Write(WireWriter writer) => Form.Write(writer, this);
+
+    internal override OperationResult WithRoomFromText() =>
+        Items is [.., RedisReply.Failure last] && RoomAsText.BytesIn(last.Text) is { } bytes
+            ? new RedisReplies([.. Items.SkipLast(1), new RedisReply.RoomNeeded(bytes)])
+            : this;
+
+    private static bool ContainsData(RedisReply reply) =>
+        reply is RedisReply.Bulk or RedisReply.Real || (reply is RedisReply.Aggregate many && many.Items.Any(ContainsData));
+}
+
+internal static class StagedReplies
+{
+    extension(StageResult staged)
+    {
+        /// <summary>Null unless Redis commands have run.</summary>
+        public IReadOnlyList<RedisReply>? Replies => (staged.Result as RedisReplies)?.Items;
+    }
+}

@@ -1,0 +1,21 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>Finds <i>leftovers</i>: live items that no reader sees, because what they belong to is gone.</summary>
+internal interface ISweeper
+{
+    /// <summary>True if the edits that have led to this key may have left some.</summary>
+    bool AreLeftBy(ReadOnlySpan<ItemEdit> edits, ItemTree tree);
+
+    /// <summary>True if a slice of this key may have some.</summary>
+    bool AreIn(ItemTree slice, ItemTree tree);
+
+    Sliced<Leftovers> Find(ItemTree tree, ReplicaTable table, SettledItems settled, Slicer slicer);
+}
+
+/// <summary>The leftovers of one key.</summary>
+/// <param name="Dots">Their dots.</param>
+/// <param name="MustWait">True if what one of them belongs to may still arrive. Then none is swept.</param>
+internal readonly record struct Leftovers(List<(int Slot, long Counter)> Dots, bool MustWait);

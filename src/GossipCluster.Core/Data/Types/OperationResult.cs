@@ -1,0 +1,45 @@
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>What an operation returns to its client, besides success. The kernel carries it without looking inside.</summary>
+public abstract record OperationResult
+{
+    private protected OperationResult()
+    {
+    }
+
+    /// <summary>The approximate size in bytes.</summary>
+    public abstract long Size { get; }
+
+    /// <summary>True if it contains stored data, and not only counts or confirmations.</summary>
+    internal abstract bool HasData { get; }
+
+    /// <summary>Appends what <see cref="Operation.ResultForm"/> reads.</summary>
+    internal abstract void Write(WireWriter writer);
+
+    /// <summary>The meaning of a result whose sender may have used <see cref="RoomAsText"/>.</summary>
+    internal virtual OperationResult WithRoomFromText() => this;
+}
+
+/// <summary>A result as it arrives from another node. Only the operation that waits for it knows its form.</summary>
+internal sealed record EncodedResult(byte[] Bytes) : OperationResult
+{
+    /// <summary>A result takes the rest of its message.</summary>
+    public static readonly Form<OperationResult> Form = new(
+        (ref reader) => new EncodedResult(reader.ReadBytes(reader.Remaining).ToArray()), (writer, result) => result.Write(writer));
+
+    public override long Size => Bytes.Length;
+
+    internal override bool HasData => true;
+
+    /// <summary>Null if the bytes are no result of this operation. They need not be trusted.</summary>
+    public OperationResult? ReadFor(Operation operation)
+    {
+        var reader = new WireReader(Bytes);
+        var result = operation.ResultForm?.Read(ref reader);
+        return reader.AtEnd ? result : null;
+    }
+
+    internal override void Write(WireWriter writer) => writer.WriteBytes(Bytes);
+}

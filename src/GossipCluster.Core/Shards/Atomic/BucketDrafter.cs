@@ -1,0 +1,46 @@
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Consensus;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Atomic;
+
+/// <summary>Runs a command on a <see cref="BucketDraft"/>, and then the moves that have waited for the keys which it changed.</summary>
+internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room) : IBucketDrafter
+{
+    /// <summary>A large change may take memory that is kept free for others, because it is brief and usually deletes.</summary>
+    private long FreeBytes => shard.Memory.LimitBytes - (shard.Memory.LimitBytes / 16) - shard.Memory.UsedBytes;
+
+    public async Sliced<DraftResult> Run(HostedReplica hosted, Drafts drafts, WriteCommand write, WriteContext context, Slicer slicer)
+    {
+        var needsFull = room.NeedsFull(hosted);
+        var bucket = new BucketDraft(drafts, write.Key, context, FreeBytes, slicer)
+        {
+            Room = new DraftRoom(ForKey: !needsFull && !shard.Memory.IsFull, ForIndex: !shard.Memory.IsExhausted),
+            RetryWindow = shard.View.RetryWindow,
+            Reaches = shard.Reaches,
+        };
+        var result = write.Operation is OnBucket operation ? await RunOnBucket(bucket, operation) : await RunOnKey(bucket, write);
+        await WaitingMoves.Serve(bucket);
+
+        // If only this node lacks memory, the next one can propose the request.
+        return bucket.LacksMemory && !needsFull ? new DraftResult { Refusal = RefusalReason.NotSynced } : result;
+    }
+
+    private static async Sliced<DraftResult> RunOnBucket(BucketDraft bucket, OnBucket operation)
+    {
+        var staged = await operation.Draft(bucket);
+        var awaited = bucket.Awaited?.Select(bucket.Drafts.HomeOf).ToArray();
+        return new DraftResult(staged, bucket.Drafts.Clock, State: null) { Awaited = awaited };
+    }
+
+    private static async Sliced<DraftResult> RunOnKey(BucketDraft bucket, WriteCommand write)
+    {
+        var staged = await bucket.Run(write.Type, write.Key, write.Operation, bucket.Context);
+        return await DraftResult.Of(bucket.Drafts, write, staged, bucket.Now, bucket.Slicer);
+    }
+}

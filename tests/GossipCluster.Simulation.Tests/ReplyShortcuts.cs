@@ -1,0 +1,13 @@
+using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Shards.Requests;
+
+namespace GossipCluster.Simulation.Tests;
+
+internal static class ReplyShortcuts
+{
+    extension(WriteReply.Written written)
+    {
+        /// <summary>Null unless Redis commands have run.</summary>
+        public IReadOnlyList<RedisReply>? Replies => (written.Result as RedisReplies)?.Items;
+    }
+}
