@@ -29,7 +29,7 @@ internal static class StoreMetrics
     public static void Ended(WriteReply reply, TimeSpan took, WriteCommand command)
     {
         // The client of a blocking command wants it to take long.
-        if (command.Operation is OnBucket { Patience.Ticks: > 0 }) return;
+        if (command.Operation is { Patience.ForChange.Ticks: > 0 }) return;
         Ended(reply, took, command.Operation is { IsRead: true });
     }
 

@@ -9,7 +9,7 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data;
 
 /// <summary>Registers the data types, and the operations that belong to no data type.</summary>
-/// <remarks>Only this class is both used by the kernel and names features. The kernel asks it what a stored or sent number means.</remarks>
+/// <remarks>The kernel reaches features only through this class. It asks what a stored or sent number means.</remarks>
 internal static class Catalog
 {
     /// <summary>A <see cref="TypeDefinition"/> for each <see cref="DataType"/>.</summary>

@@ -204,7 +204,7 @@ internal sealed class Shard
     public ShardCounts Count() => Parts.Divergence.Count() with
     {
         Requests = _shard.RequestCount,
-        Malformed = Malformed + Parts.Reads.Malformed,
+        Malformed = Malformed + Parts.Reads.Malformed + Parts.Requests.Malformed,
         Evicted = Parts.Reclaiming.Evicted,
     };
 

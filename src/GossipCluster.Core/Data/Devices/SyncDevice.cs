@@ -45,7 +45,7 @@ public sealed record SyncDevice : OnDevices
     /// <inheritdoc/>
     public override string? Complaint => Device.Complaint ?? CheckNumbers() ?? CheckRanges() ?? CheckChanges();
 
-    /// <summary>It runs again, because an empty reply would cost the device a round trip.</summary>
+    /// <summary>If its own batch changes the bucket, the request runs again. That saves the device a round trip.</summary>
     internal override Patience Patience => new() { ForChange = WaitTime, RunsAgain = true };
 
     internal override ICase<OperationResult> ResultForm => DeviceResults.Reply;

@@ -8,7 +8,15 @@ internal sealed class ReplicaIndexes(DurableState durable) : IDerivedData
 {
     private ReplicaIndex[] _all = [];
 
-    public long Bytes => _all.Sum(index => index.Entries.Bytes);
+    public long Bytes
+    {
+        get
+        {
+            var bytes = 0L;
+            foreach (var index in _all) bytes += index.Entries.Bytes;
+            return bytes;
+        }
+    }
 
     public static ReplicaIndex[] Of(DurableState durable) => durable.Derived.Find<ReplicaIndexes>()?._all ?? [];
 

@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Data.Types;
 
 /// <summary>A client's write to one datum, as data. It is validated before it changes any state.</summary>
 /// <remarks>
-/// Each data type has one kind of operation, in the file of the type. There is no merge function: an operation says which items it adds and which
+/// Each data type has one kind of operation. There is no merge function: an operation says which items it adds and which
 /// ones it supersedes, and items merge by their dots. Its virtual members declare all that requests, consensus and replicas must know.
 /// </remarks>
 public abstract partial record Operation
@@ -80,7 +80,7 @@ public abstract partial record Operation
     /// <summary>How many of the n copies the coordinator first catches up with, including its own; null for no barrier.</summary>
     internal virtual int? BarrierOf(DataType type, int n) => TypeDefinition.Of(type).WritesAfterBarrier ? (n / 2) + 1 : null;
 
-    /// <summary>The operation as it is proposed. One whose parts can fail alone marks those that exceed the limits.</summary>
+    /// <summary>The operation to propose. If its parts can fail separately, those beyond the limits are marked as refused.</summary>
     internal virtual Operation Checked(OperationLimits limits) => this;
 
     /// <summary>Checks names and sizes. <paramref name="depth"/> is the number of maps around the operation.</summary>

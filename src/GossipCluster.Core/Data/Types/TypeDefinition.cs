@@ -12,7 +12,7 @@ internal abstract class TypeDefinition(DataType type) : ItemLayout(type)
     private static readonly TypeDefinition?[] ByNumber =
         [.. Enumerable.Range(0, byte.MaxValue + 1).Select(number => ItemLayout.Of((DataType)number) as TypeDefinition)];
 
-    /// <summary>True if each write first waits for what a majority has and for its context. It then acts on all of that.</summary>
+    /// <summary>True if a write waits until its replica has the changes of a majority and of the client's context.</summary>
     public virtual bool WritesAfterBarrier => false;
 
     /// <summary>True if a remove with a context can run on a replica that lacks a part of the key.</summary>

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Consensus;
@@ -25,7 +26,7 @@ internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room) : IBuc
             Reaches = shard.Reaches,
         };
         var result = write.Operation is OnBucket operation ? await RunOnBucket(bucket, operation) : await RunOnKey(bucket, write);
-        await WaitingMoves.Serve(bucket);
+        if (write.Type == DataType.Map) await WaitingMoves.Serve(bucket);
 
         // If only this node lacks memory, the next one can propose the request.
         return bucket.LacksMemory && !needsFull ? new DraftResult { Refusal = RefusalReason.NotSynced } : result;

@@ -10,9 +10,13 @@ internal sealed class KeyWaits
     private readonly Dictionary<Key, HashSet<RunningDecision>> _byKey = [];
     private readonly Dictionary<KeyRequest, IReadOnlyList<Key>> _keysOf = [];
 
+    // Finding the bucket of a key allocates, so that is done only while a request waits for a whole bucket.
+    private int _bucketWaitCount;
+
     public void Add(RunningDecision request, IReadOnlyList<Key> keys)
     {
         _keysOf.Add(request, keys);
+        _bucketWaitCount += keys.Count(IsBucket);
         foreach (var key in keys)
         {
             if (_byKey.TryGetValue(key, out var waiting)) waiting.Add(request);
@@ -27,13 +31,15 @@ internal sealed class KeyWaits
         foreach (var key in batch.ChangedKeys)
         {
             Wake(key);
-            if (key.AtomicBucket is { } bucket) Wake(bucket);
+            if (_bucketWaitCount > 0 && key.AtomicBucket is { } bucket) Wake(bucket);
         }
     }
 
     public void Remove(KeyRequest request)
     {
         if (!_keysOf.Remove(request, out var keys)) return;
+
+        _bucketWaitCount -= keys.Count(IsBucket);
         foreach (var key in keys)
         {
             if (!_byKey.TryGetValue(key, out var waiting)) continue;
@@ -42,6 +48,8 @@ internal sealed class KeyWaits
             if (waiting.Count == 0) _byKey.Remove(key);
         }
     }
+
+    private static bool IsBucket(Key key) => key.IsHidden && key.NameBytes.IsEmpty;
 
     private void Wake(Key key)
     {

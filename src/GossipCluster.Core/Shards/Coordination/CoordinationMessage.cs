@@ -89,7 +89,7 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
 
     /// <summary>To the node that forwarded a request: its replica is busy with long work, so wait longer. No answer.</summary>
     /// <param name="Call">From the request.</param>
-    /// <param name="Left">The time that the commands now have left.</param>
+    /// <param name="Left">The time that the request now has left.</param>
     public sealed record Extended(ulong Call, TimeSpan Left) : CoordinationMessage(Call);
 
     /// <summary>From a primary that wants rights to a limit, after it has sent its account. Answered by <see cref="RightsReply"/>.</summary>

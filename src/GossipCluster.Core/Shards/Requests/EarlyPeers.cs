@@ -30,7 +30,7 @@ internal struct EarlyPeers
 
     public OwnDisk OwnDisk { get; set; }
 
-    /// <summary>The replies to the commands, which the own disk may never confirm.</summary>
+    /// <summary>The result of the operation, which the own disk may never confirm.</summary>
     public OperationResult? Result { get; set; }
 
     public readonly ImmutableStack<ReplicaEffect.Acknowledged> Answers => _answers ?? ImmutableStack<ReplicaEffect.Acknowledged>.Empty;

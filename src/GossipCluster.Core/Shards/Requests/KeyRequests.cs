@@ -18,6 +18,9 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     private static readonly WriteReply Overloaded = new WriteReply.Unavailable(
         "This node is reading too many large keys, and the request asks for the value of one. Try again later.", WriteReplies.RetryAfter);
 
+    /// <summary>How many results from other nodes could not be read.</summary>
+    public long Malformed { get; private set; }
+
     /// <summary>Starts a request for a client of this node.</summary>
     public void Begin(IReply<WriteReply> client, WriteCommand command, ReplicaAddress address, IWriteTrace? trace)
     {
@@ -111,7 +114,10 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     private OperationResult? ResultIn(CoordinationMessage.RelayedReplies answer)
     {
         if (parts.Running[answer.Call] is not { } request) return null;
-        return answer.Result is EncodedResult encoded ? encoded.ReadFor(request.Operation) : answer.Result;
+
+        var result = answer.Result is EncodedResult encoded ? encoded.ReadFor(request.Operation) : answer.Result;
+        if (result is null) Malformed++;
+        return result;
     }
 
     private void Relay(NodeName from, CoordinationMessage.RelayedReplies answer, OperationResult? result)
