@@ -66,6 +66,7 @@ public sealed partial class LinkTests
     [InlineData("docs/design.md")]
     [InlineData("docs/http.md")]
     [InlineData("docs/moving-from-redis.md")]
+    [InlineData("docs/production.md")]
     [InlineData("docs/reference/configuration.md")]
     [InlineData("docs/reference/metrics.md")]
     [InlineData("docs/regions.md")]
