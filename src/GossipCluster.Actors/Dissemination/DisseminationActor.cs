@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
@@ -19,6 +20,7 @@ namespace GossipCluster.Actors.Dissemination;
 /// The members are the nodes whose facts are known. A node is suspected as soon as its link is down. The state of <see cref="Disseminator"/> survives a restart of the actor,
 /// because its message ids must not start again.
 /// </remarks>
+[SuppressMessage("Design", "CA1001", Justification = "PostStop disposes of the metrics.")]
 internal sealed class DisseminationActor : ReceiveActor, IWithTimers
 {
     private readonly ILoggingAdapter _log = Context.GetLogger();

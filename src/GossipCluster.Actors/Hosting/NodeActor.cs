@@ -16,7 +16,6 @@ using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Hosting;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using GossipCluster.Actors.Scripts;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using GossipCluster.Actors.Telemetry;
-using GossipCluster.Core.Data.Atomic;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Shards;

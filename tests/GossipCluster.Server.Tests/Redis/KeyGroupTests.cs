@@ -26,7 +26,7 @@ public sealed class KeyGroupTests
         calls[1].Room = 256;
         RedisReply[] replies = [RedisReply.Ok, RedisReply.Of(1), new RedisReply.RoomNeeded(800)];
 
-        KeyGroup.ByKey(calls)[0].Complete(new WriteReply.Written(2, DotSet.Empty, null) { Replies = replies });
+        KeyGroup.ByKey(calls)[0].Complete(new WriteReply.Written(2, DotSet.Empty, null) { Result = new RedisReplies(replies) });
 
         Assert.Equal((RedisReply.Of(1), 2), (calls[0].Reply, calls[0].Copies));
         Assert.Equal([true, false, false], calls.Select(call => call.IsDone));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;

@@ -1,4 +1,3 @@
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Devices;

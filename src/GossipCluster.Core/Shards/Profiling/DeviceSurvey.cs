@@ -1,7 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Shards.Profiling;
 

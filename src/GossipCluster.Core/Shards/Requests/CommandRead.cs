@@ -1,5 +1,4 @@
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
