@@ -112,7 +112,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
         var number = shard.NextNumber();
         _answers.Add(number, (hosted, from, request.Call));
         if (tenures.OfVoter(hosted) is { } tenure) Write(hosted, request.Key, number, yields ? Release : Keep, tenure);
-        else hosted.Protocol.AwaitDurable(number, DotSet.Empty);
+        else hosted.Protocol.AwaitDurable(number, DataType.Limit, DotSet.Empty);
 
         // A former primary may have refused the copy of the request. Its answer then counts when the request is repeated.
         if (!hosted.Protocol.IsPrimary) hosted.Pull(from);

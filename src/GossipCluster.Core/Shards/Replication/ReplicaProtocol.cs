@@ -16,9 +16,6 @@ internal sealed class ReplicaProtocol
 {
     public const string ExpiredId = "The time in which the write may be repeated is over.";
 
-    public static readonly OperationError LacksQuorum =
-        new(OperationProblem.ContextNotSeen, "This replica lacks changes that a read quorum has.", DataType.Map);
-
     private const int TrimEntriesMin = 32;
 
     private readonly IReplicaHost _host;
@@ -96,12 +93,15 @@ internal sealed class ReplicaProtocol
         else Commit.Then(Replica.Stage(type, key, operation, InRole(context), Commit.StartSlices(op)), (this, op), Report);
     }
 
+    public static OperationError LacksQuorum(DataType type) =>
+        new(OperationProblem.ContextNotSeen, "This replica lacks changes that a read quorum has.", type);
+
     /// <summary>Answers like <see cref="Write"/> once the changes of a clock are durable, or refuses if they have not arrived.</summary>
-    public void AwaitDurable(ulong op, DotSet clock)
+    public void AwaitDurable(ulong op, DataType type, DotSet clock)
     {
-        if (Commit.MustDefer) Defer(op, DataType.Map, AwaitLater(op, clock));
+        if (Commit.MustDefer) Defer(op, type, AwaitLater(op, type, clock));
         else if (Replica.Pending.Clock.Dominates(Replica.Resolve(clock))) Commit.ReportWhenDurable(op, null, null);
-        else _host.Report(new ReplicaEffect.Refused(op, LacksQuorum));
+        else _host.Report(new ReplicaEffect.Refused(op, LacksQuorum(type)));
     }
 
     /// <summary>Runs a procedure that changes nothing on the durable state.</summary>
@@ -349,7 +349,7 @@ internal sealed class ReplicaProtocol
         if (_newest.Remove(kind, out var message)) Receive(kind.From, message);
     };
 
-    private Action AwaitLater(ulong op, DotSet clock) => () => AwaitDurable(op, clock);
+    private Action AwaitLater(ulong op, DataType type, DotSet clock) => () => AwaitDurable(op, type, clock);
 
     private Action WriteLater(
         ulong op, DataType type, Key key, Operation operation, WriteContext context, Func<ulong, bool>? isWanted) => () =>

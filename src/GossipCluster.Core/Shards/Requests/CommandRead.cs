@@ -72,13 +72,13 @@ internal sealed class CommandRead : KeyRequest
         Phase = RequestPhase.Staging;
         if (Prerequisite.IsWaived || Hosted.HasAll(Prerequisite.Clock!)) Run();
         else if (Shard.DiskTakesWrites) AwaitDisk();
-        else RefusedHere(ReplicaProtocol.LacksQuorum);
+        else RefusedHere(ReplicaProtocol.LacksQuorum(Command.Type));
     }
 
     private void AwaitDisk()
     {
         if (Origin is null) _diskLateAt = Hosted.HasSlowDisk ? Shard.Now : Shard.Now + _hedgeDelay;
-        Hosted.Protocol.AwaitDurable(Number, Prerequisite.Clock!);
+        Hosted.Protocol.AwaitDurable(Number, Command.Type, Prerequisite.Clock!);
     }
 
     private void AskAnotherPrimary()
