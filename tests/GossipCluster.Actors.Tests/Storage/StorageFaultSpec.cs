@@ -49,6 +49,24 @@ public sealed class StorageFaultSpec
     }
 
     [Fact]
+    public async Task The_disk_takes_writes_again_before_an_overdue_write_is_confirmed()
+    {
+        using var database = TestDatabase.Create(StorageProvider.Sqlite);
+        await using var storage = TestStorage.Start(database.Options with { WriteOverdueAfter = TimeSpan.FromSeconds(1) });
+        await storage.Recover();
+        storage.FollowDisk();
+
+        using (WriteLock(database))
+        {
+            storage.Actor.Tell(new StorageProtocol.PutFact("ring", "v1"u8.ToArray()), storage.Self);
+            Assert.False((await storage.Expect<StorageProtocol.DiskState>()).TakesWrites);
+        }
+
+        Assert.Equal(new StorageProtocol.DiskState(TakesWrites: true, ""), await storage.Expect<object>());
+        await storage.Expect<StorageProtocol.FactPut>();
+    }
+
+    [Fact]
     public async Task A_full_disk_only_delays_writes()
     {
         using var database = TestDatabase.Create(StorageProvider.Sqlite);

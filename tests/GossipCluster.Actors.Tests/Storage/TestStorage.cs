@@ -82,6 +82,9 @@ internal sealed class TestStorage : IAsyncDisposable
         }
     }
 
+    /// <summary>From now on, <see cref="Received"/> also gets the states of the disk, as a shard does.</summary>
+    public void FollowDisk() => _system.EventStream.Subscribe(Self, typeof(StorageProtocol.DiskState));
+
     /// <summary>Another receiver of messages.</summary>
     public IActorRef NewReceiver(out ChannelReader<object> received)
     {

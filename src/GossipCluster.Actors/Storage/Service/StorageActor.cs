@@ -235,12 +235,15 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         StorageMetrics.WriteBatches.Record(_writer.BatchCount);
         StorageMetrics.WriteBytes.Record(written.Length);
         if (_writer.IsReadBack) _snapshots.Tail.Add(appended.Position, written.Length);
-        foreach (var request in _writer.Complete(appended.Position, Now)) Confirm(request, appended.Position, writeTime);
+        var durable = _writer.Complete(appended.Position, Now);
         (_health.BusySince, _connectionSeenAt) = (null, Now);
 
         // If the connection failed meanwhile, the next one has to prove that it works.
         if (_session.IsReady) _session.Succeed();
+
+        // Shards first learn that the disk works again. Otherwise they would refuse the next step of a decision after each slow write.
         if (!_health.State.TakesWrites) PublishHealth();
+        foreach (var request in durable) Confirm(request, appended.Position, writeTime);
         Proceed();
     }
 
