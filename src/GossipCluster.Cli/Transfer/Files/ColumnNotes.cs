@@ -15,6 +15,9 @@ internal static class ColumnNotes
             List("Columns with a decimal comma", numbers.Where(column => column.Numbers.Mark == ',')),
             List("Columns in which a number such as 12.0 becomes 12", numbers.Where(column => column.Numbers.AreIntegersWithZero)),
             List("Columns with booleans", columns.Where(column => column.IsBoolean)),
+            List("Columns whose dates stay text", columns.Where(column => column.HasLocalDates)) is { } dates
+                ? $"{dates} To query or read them as times, write them as 2016-03-01 17:02."
+                : null,
             .. ByWord(columns, column => column.DroppedWords).Select(word => List($"'{word.Key}' means a missing value in", word)),
             .. ByWord(columns, column => column.KeptWords)
                 .Select(word => $"{List($"'{word.Key}' stays text in", word)} If it means a missing value, add --null '{word.Key}'."),

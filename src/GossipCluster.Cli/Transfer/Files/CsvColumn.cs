@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
@@ -6,7 +7,7 @@ namespace GossipCluster.Cli.Transfer.Files;
 /// <summary>A column that becomes a member of documents. All its cells get one kind of value, so that classes and indexes fit.</summary>
 /// <param name="header">The cell with the name of the member.</param>
 /// <param name="layout">What the user has said about the file.</param>
-internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
+internal sealed partial class CsvColumn(CsvCell header, DocumentLayout layout)
 {
     public const string NullKeyword = "NULL";
 
@@ -16,6 +17,7 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
     private readonly SortedSet<string> _nullWords = new(StringComparer.Ordinal);
     private long _booleans;
     private long _texts;
+    private long _localDates;
     private string? _firstText;
     private bool _hasBareValue;
     private bool _hasOptionalQuotes;
@@ -43,6 +45,9 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
 
     public bool HasObjectIds { get; private set; }
 
+    /// <summary>True if all its texts are dates such as 3/1/16 or 1.3.2016, which do not say which part is the month.</summary>
+    public bool HasLocalDates => _texts > 0 && _localDates == _texts;
+
     /// <summary>Why a column of mostly numbers or booleans is text; null for other columns.</summary>
     public string? Surprise { get; private set; }
 
@@ -51,6 +56,9 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
 
     /// <summary>The words that can mean a missing value, but stay text.</summary>
     public IEnumerable<string> KeptWords => _nullWords.Where(word => !Drops(word));
+
+    [GeneratedRegex(@"^\d\d?(/\d\d?/(\d\d)?|[.-]\d\d?[.-]\d\d)\d\d(,? \d\d?:|$)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex LocalDate { get; }
 
     private bool IsText => !IsNumber && !IsBoolean;
 
@@ -86,6 +94,7 @@ internal sealed class CsvColumn(CsvCell header, DocumentLayout layout)
         }
         else
         {
+            if (_localDates == _texts && LocalDate.IsMatch(cell.Text)) _localDates++;
             _texts++;
             _firstText ??= $"line {line} has {Excerpt.Quote(cell.Text)}";
             HasObjectIds |= !layout.KeepsWrappers && ExtendedJson.IdInCell(cell.Text) is not null;

@@ -152,6 +152,18 @@ public sealed class ForeignFileTests : IDisposable
         Assert.Equal(file, await DocumentsAsync(file, ById with { KeepsWrappers = true }));
     }
 
+    [Theory]
+    [InlineData("3/1/16 17:02", true)]
+    [InlineData("24.12.2016", true)]
+    [InlineData("2016-03-01 17:02", false)]
+    [InlineData("1.2.10", false)]
+    public async Task Dates_that_queries_compare_as_text_get_a_note(string cell, bool hasNote)
+    {
+        var (_, notes) = await ReadAsync($"id,sent\na,{cell}\n", new DocumentLayout("id"));
+
+        Assert.Equal(hasNote, notes.Any(note => note.StartsWith("Columns whose dates stay text", StringComparison.Ordinal)));
+    }
+
     public void Dispose() => _scratch.Dispose();
 
     private async Task<string[]> KeysAsync(string file, string? names) =>
