@@ -13,6 +13,7 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
         new("write", 64, 1, Increment),
         new("read", 64, 1, keys => new HttpRequestMessage(HttpMethod.Get, PathOf("counters", keys))),
         new("set-add", 64, 1, keys => Post(PathOf("sets", keys), Invariant($$"""{"add":"element-{{Random.Shared.Next(16):00000000}}"}"""))),
+        new("patch", 64, 1, Patch),
         new("batch", 16, 100, keys => Increments(Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(keys)))),
         new("one-writer", 1, 1, Increment),
         new("set", 64, 1, Increment) { Command = "SET" },
@@ -52,6 +53,13 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
     }
 
     private static HttpRequestMessage Increment(int keys) => Post(PathOf("counters", keys), """{"increment":1}""");
+
+    private static HttpRequestMessage Patch(int keys)
+    {
+        var path = Invariant($"/types/documents/buckets/bench/documents/key-{Random.Shared.Next(keys)}");
+        var json = Invariant($$"""{"state":"open","total":{{Random.Shared.Next(1_000)}}}""");
+        return new(HttpMethod.Patch, path) { Content = new StringContent(json, new MediaTypeHeaderValue("application/merge-patch+json")) };
+    }
 
     private static string PathOf(string type, int keys) => Invariant($"/types/{type}/buckets/bench/datatypes/key-{Random.Shared.Next(keys)}");
 
