@@ -10,7 +10,7 @@ public sealed class OfflineTests
     private static readonly Dictionary<OfflineMutant, (Promise Broken, int Seed)> Known = new()
     {
         [OfflineMutant.OneNumber] = (AppliedOrReported, 3),
-        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 123),
+        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 13),
         [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 10),
         [OfflineMutant.RefusalsNotStored] = (AppliedOrReported, 0),
         [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 3),
