@@ -14,8 +14,8 @@ internal interface IJsonTokens
     /// <summary>Moves to the value of the next member. Returns false if the object or the reading has ended.</summary>
     bool NextMember(out ReadOnlySpan<byte> name);
 
-    /// <summary>Returns false unless the token is an integer of at most 64 bits.</summary>
-    bool TryInt64(out long value);
+    /// <summary>Returns false unless the token is a number that <see cref="ExactNumber.TryReadAmount"/> accepts.</summary>
+    bool TryAmount(out decimal value);
 }
 
 /// <summary>The tokens of a JSON text, starting at the first one.</summary>
@@ -42,9 +42,9 @@ internal ref struct JsonTokens : IJsonTokens
         return Next();
     }
 
-    public bool TryInt64(out long value)
+    public readonly bool TryAmount(out decimal value)
     {
         value = 0;
-        return Token == JsonTokenType.Number && Reader.TryGetInt64(out value);
+        return Token == JsonTokenType.Number && ExactNumber.TryReadAmount(Reader.ValueSpan, out value);
     }
 }

@@ -46,11 +46,16 @@ internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineSte
         else Add(kind, part.Shape == EditShape.Pointers ? default : JsonElement.ParseValue(ref json.Reader));
     }
 
-    protected override void TakeIncrement(ref JsonTokens json, EditPart part, long by, long? atLeast)
+    protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast)
     {
+        if (by.Scale > 0) TakeFault(ref json, part, EditFault.BadAmount);
         RequirePointer();
         if (!IsFull) Add(KindOf(part), JsonElement.Parse(by.ToString(CultureInfo.InvariantCulture)));
     }
+
+    protected override void TakeEntryMember(ref JsonTokens json, EntryMembers member) => TakeEntry(ref json);
+
+    protected override void TakeEntry(ref JsonTokens json) => throw Unknown(EditGrammar.NameOf(EditKind.Arrange));
 
     protected override void TakeUnknown(ref JsonTokens json, scoped ReadOnlySpan<byte> name) =>
         throw Unknown(Encoding.UTF8.GetString(name));

@@ -52,8 +52,12 @@ internal sealed class ParsedEdit : EditReader<JsonTokens>
         _steps.Add(new EditStep(part.Kind, _pointer, value));
     }
 
-    protected override void TakeIncrement(ref JsonTokens json, EditPart part, long by, long? atLeast) =>
-        _steps.Add(new EditStep(part.Kind, _pointer, Value: null) { By = by, AtLeast = atLeast });
+    protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast) =>
+        _steps.Add(new EditStep(part.Kind, _pointer, Value: null) { By = (long)by, AtLeast = (long?)atLeast });
+
+    protected override void TakeEntryMember(ref JsonTokens json, EntryMembers member) => TakeEntry(ref json);
+
+    protected override void TakeEntry(ref JsonTokens json) => throw new JsonException("This device cannot arrange elements.");
 
     /// <summary>A newer version may have written the file. Such a part is uploaded, but not shown.</summary>
     protected override void TakeUnknown(ref JsonTokens json, scoped ReadOnlySpan<byte> name) => json.Reader.Skip();

@@ -33,11 +33,19 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         var names = _place.Names;
         if (part.Kind == EditKind.Expect) _expected.Add(new Expectation(names, DocumentValues.ReadText(ref json, names.Length)));
         else if (part.Kind == EditKind.ExpectMissing) _expected.Add(new Expectation(names, Json: default));
+        else if (part.Kind > EditKind.ExpectMissing) json.Fail(DocumentRefusals.BadEdit($"this node does not run {part.Name}"));
         else Add(ref json, ReadStep(ref json, part.Kind, names.Length));
     }
 
-    protected override void TakeIncrement(ref OperationParser json, EditPart part, long by, long? atLeast) =>
-        Add(ref json, new DocumentStep.Increment(by) { AtLeast = atLeast });
+    protected override void TakeIncrement(ref OperationParser json, EditPart part, decimal by, decimal? atLeast)
+    {
+        if (by.Scale > 0 || atLeast?.Scale > 0) TakeFault(ref json, part, EditFault.BadAmount);
+        else Add(ref json, new DocumentStep.Increment((long)by) { AtLeast = (long?)atLeast });
+    }
+
+    protected override void TakeEntryMember(ref OperationParser json, EntryMembers member) => TakeEntry(ref json);
+
+    protected override void TakeEntry(ref OperationParser json) => json.Fail(DocumentRefusals.BadEdit("this node does not run arrange"));
 
     protected override void TakeUnknown(ref OperationParser json, scoped ReadOnlySpan<byte> name)
     {

@@ -117,6 +117,12 @@ internal ref struct OperationParser : IJsonTokens
         return Token == JsonTokenType.Number && _reader.TryGetInt64(out value);
     }
 
+    public readonly bool TryAmount(out decimal value)
+    {
+        value = 0;
+        return Token == JsonTokenType.Number && ExactNumber.TryReadAmount(_reader.ValueSpan, out value);
+    }
+
     /// <summary>Reads bytes in base64; returns false if the token is something else.</summary>
     public readonly bool TryBase64(out byte[] bytes)
     {
