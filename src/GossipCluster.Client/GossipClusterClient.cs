@@ -409,6 +409,8 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     {
         IsRead = IsRead(response.RequestMessage),
         HadUncertainAttempt = response.RequestMessage?.Options.TryGetValue(MayBeDone, out var mayBeDone) == true && mayBeDone,
+        IdempotencyKey = response.RequestMessage?.Headers.TryGetValues(IdempotencyHeader, out var ids) == true
+            && Guid.TryParse(ids.First(), out var id) ? id : null,
     };
 
     private static async Task<JsonDocument> ParseAsync(HttpResponseMessage response, CancellationToken cancel)

@@ -75,12 +75,15 @@ public sealed class GossipClusterException : Exception
     /// True if the key did not meet the condition or guard of a write, and nothing was changed.
     /// False if an earlier attempt may still take effect.
     /// </summary>
-    public bool IsConditionFailed => Title is Problem.ConditionFailed or Problem.GuardFailed && !MayHaveBeenApplied;
+    public bool IsConditionFailed => Title is Problem.ConditionFailed or Problem.GuardFailed or Problem.LocalGuardFailed && !MayHaveBeenApplied;
 
     internal bool IsRead { get; init; }
 
     /// <summary>Whether another attempt was sent and got no answer from a node.</summary>
     internal bool HadUncertainAttempt { get; init; }
+
+    /// <summary>The key with which the refused write was sent.</summary>
+    internal Guid? IdempotencyKey { get; init; }
 
     private bool IsUnapplied { get; init; }
 

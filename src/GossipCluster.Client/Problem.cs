@@ -19,6 +19,12 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <summary>The title if a document does not meet a guard.</summary>
     public const string GuardFailed = "guard-failed";
 
+    /// <summary>A guard has failed that only one primary has checked.</summary>
+    public const string LocalGuardFailed = "local-guard-failed";
+
+    /// <summary>The cluster has nodes that would not understand the write.</summary>
+    public const string OlderNodes = "older-nodes";
+
     /// <summary>The title if a document lacks the object, integer or array that a step needs.</summary>
     public const string DocumentMismatch = "document-mismatch";
 

@@ -30,7 +30,7 @@ internal static class OlderNodes
         {
             return await send(StepForm.Current);
         }
-        catch (GossipClusterException refused) when (refused.Title is "bad-operation" or "bad-pointer")
+        catch (GossipClusterException refused) when (refused.Title is Problem.OlderNodes or "bad-operation" or "bad-pointer")
         {
             // If this fails too, the first refusal may have had another cause.
             var result = await send(StepForm.Older);
