@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -9,18 +10,42 @@ namespace GossipCluster.Client;
 /// <summary>Turns the objects of an application into documents, and back.</summary>
 internal sealed class DocumentJson
 {
+    private const int CycleDepthMin = 16;
+
     private static readonly ConditionalWeakTable<JsonSerializerContext, DocumentJson> OfContexts = [];
 
-    private DocumentJson(JsonSerializerOptions options)
+    private readonly ConcurrentDictionary<Type, StoredClass> _classes = new();
+    private readonly StoredObjects _stored;
+    private readonly JsonSerializerOptions _reading;
+    private readonly JsonSerializerOptions? _withReferences;
+
+    private DocumentJson(JsonSerializerOptions given)
     {
-        if (JsonSerializer.IsReflectionEnabledByDefault) options.MakeReadOnly(populateMissingResolver: true);
-        else if (options.TypeInfoResolver is not null) options.MakeReadOnly();
-        Options = options;
+        if (JsonSerializer.IsReflectionEnabledByDefault) given.MakeReadOnly(populateMissingResolver: true);
+        _stored = new StoredObjects(this);
+        Options = new JsonSerializerOptions(given);
+        _reading = new JsonSerializerOptions(given) { TypeInfoResolver = new ReadingContracts(this) };
+        _reading.Converters.Add(new CollectionReader(Options));
+        _reading.MakeReadOnly();
+        if (given.TypeInfoResolver is null) return;
+
+        Options.TypeInfoResolver = new Hierarchies(given.TypeInfoResolver);
+        if (given.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles)
+        {
+            _withReferences = new JsonSerializerOptions(Options);
+            _withReferences.MakeReadOnly();
+            Options.ReferenceHandler = null;
+        }
+
+        Options.MakeReadOnly();
     }
 
-    public static DocumentJson Default { get; } = Of(new JsonSerializerOptions(JsonSerializerDefaults.Web) { IncludeFields = true });
+    public static DocumentJson Default { get; } = Of(new JsonSerializerOptions(JsonSerializerDefaults.Web));
 
+    /// <summary>They describe and write objects. Reading has its own contracts, so use <see cref="Read(JsonNode?, Type)"/>.</summary>
     public JsonSerializerOptions Options { get; }
+
+    public bool PreservesReferences => _withReferences is not null;
 
     public static DocumentJson Of(JsonSerializerOptions options) => new(new JsonSerializerOptions(options)
     {
@@ -29,6 +54,9 @@ internal sealed class DocumentJson
 
         // Of "Stock" and "stock", one would silently hide the other.
         AllowDuplicateProperties = false,
+
+        // A tuple has nothing else.
+        IncludeFields = true,
     });
 
     /// <summary>A context gets the settings of <see cref="Default"/>, so that it reads what reflection has written.</summary>
@@ -37,7 +65,6 @@ internal sealed class DocumentJson
         {
             PropertyNamingPolicy = given.Options.PropertyNamingPolicy ?? JsonNamingPolicy.CamelCase,
             PropertyNameCaseInsensitive = true,
-            IncludeFields = true,
             NumberHandling = given.Options.NumberHandling | JsonNumberHandling.AllowReadingFromString,
         }));
 
@@ -50,14 +77,57 @@ internal sealed class DocumentJson
             $"Reflection is disabled for JSON. Call {nameof(DocumentType.With)} with a JsonSerializerContext that has {type.Name}.")
         : Options.GetTypeInfo(type);
 
-    /// <summary>An object of a derived class is written with all its members.</summary>
+    public StoredClass ClassOf(Type type) => _classes.GetOrAdd(
+        Nullable.GetUnderlyingType(type) ?? type,
+        static (one, json) => new StoredClass(json.ContractOf(one), (Hierarchies)json.Options.TypeInfoResolver!),
+        this);
+
+    /// <summary>True if a member is stored, but never read back.</summary>
+    public bool IsComputed(JsonTypeInfo owner, JsonPropertyInfo property) => ClassOf(owner.Type).Find(property.Name) is { IsComputed: true };
+
+    /// <inheritdoc cref="StoredClass.Constants"/>
+    public IReadOnlyDictionary<string, JsonNode?> ConstantsOf(Type type) => ClassOf(type).Constants;
+
+    /// <summary>The name of the member that tells the classes of a hierarchy apart; null if the type is in none.</summary>
+    public string? DiscriminatorOf(Type type) =>
+        ContractOf(type).PolymorphismOptions?.TypeDiscriminatorPropertyName ?? ClassOf(type).Discriminators.FirstOrDefault().Key;
+
+    /// <summary>Writes a whole document. An object of a derived class is written with all its members.</summary>
+    /// <exception cref="NotSupportedException">A member would not come back.</exception>
     public JsonObject Write<T>(T document)
     {
-        var contract = ContractOf(typeof(T));
-        if (document is not null && contract is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null })
-            contract = ContractOf(document.GetType());
-        return NodeOf(document, contract) as JsonObject
-            ?? throw new ArgumentException($"This {typeof(T).Name} is not serialized as a JSON object.", nameof(document));
+        var contract = ContractFor(document);
+        if (WithReferences(document, contract) is not JsonObject linked || StoredReferences.FirstIn(linked) is not { } reference)
+            return WriteForEdit(document);
+
+        foreach (var (name, discriminator) in ClassOf(contract.Type).Discriminators) linked.TryAdd(name, discriminator.DeepClone());
+        if (ClassSamples.OrNull(() => Read(StoredReferences.InStoredOrder(linked), contract.Type)) is not null) return linked;
+        throw new NotSupportedException(
+            $"'{StoredObjects.PointerOf(reference)}' refers to another object of the document, and could not be read back. With "
+            + "ReferenceHandler.Preserve, use setters and constructors without parameters. Or store an id or a copy in that member.");
+    }
+
+    /// <summary>Writes a document whose parts can be changed one by one.</summary>
+    public JsonObject WriteForEdit<T>(T document) => Write(document, ContractFor(document), string.Empty) as JsonObject
+        ?? throw new ArgumentException($"This {typeof(T).Name} is not serialized as a JSON object.", nameof(document));
+
+    /// <summary>Writes a part of a document. Errors name the <paramref name="pointer"/>.</summary>
+    public JsonNode? Write(object? value, JsonTypeInfo contract, string pointer)
+    {
+        StoredReferences.RequireNone(WithReferences(value, contract), pointer);
+        try
+        {
+            var written = NodeOf(value, contract);
+            new WrittenObjects(this, pointer).Complete(value, written, contract);
+            return written;
+        }
+        catch (JsonException deep) when (deep.Path?.Split('.') is { Length: > CycleDepthMin } names)
+        {
+            var cycle = string.Join('.', names.Skip(1).Distinct(StringComparer.Ordinal));
+            throw new JsonException(
+                $"{contract.Type.Name}.{cycle} is a cycle, or is nested too deeply. "
+                + "Mark the member that leads back with [JsonIgnore], or store an id in it.", deep);
+        }
     }
 
     /// <param name="document">The stored JSON.</param>
@@ -67,16 +137,45 @@ internal sealed class DocumentJson
         // The serializer's nodes ignore the case of names, so they cannot hold every document.
         if (typeof(T) == typeof(JsonObject) || typeof(T) == typeof(JsonNode)) return (T)(object)JsonObject.Create(document.Clone())!;
 
-        var contract = (JsonTypeInfo<T>)ContractOf(typeof(T));
+        var contract = ContractOf(typeof(T));
         try
         {
-            return document.Deserialize(contract)!;
+            return NeedsPreparing(typeof(T))
+                ? (T)Read(JsonNode.Parse(document.GetRawText()), typeof(T))!
+                : document.Deserialize((JsonTypeInfo<T>)_reading.GetTypeInfo(typeof(T)))!;
         }
-        catch (Exception wrong) when (wrong is JsonException or NotSupportedException)
+        catch (Exception wrong) when (wrong is JsonException or NotSupportedException or InvalidOperationException)
         {
-            // The second kind says that the document of an abstract class has no discriminator.
-            var message = $"The document {place} is not the JSON of a {typeof(T).Name}: {wrong.Message}";
+            var cure = ClassSamples.OrNull(() => _stored.Explain(JsonObject.Create(document), contract));
+            if (cure is null && wrong is InvalidOperationException) throw;
+
+            var message = $"The document {place} is not the JSON of a {typeof(T).Name}: {wrong.Message} {cure}".TrimEnd();
             throw new JsonException(message, (wrong as JsonException)?.Path, lineNumber: null, bytePositionInLine: null, wrong);
         }
+    }
+
+    /// <summary>Reads a document or a part of one, and leaves the JSON as it is.</summary>
+    public object? Read(JsonNode? value, Type type)
+    {
+        var contract = ContractOf(type);
+        if (NeedsPreparing(type))
+        {
+            value = PreservesReferences ? StoredReferences.InReadingOrder(value) : value?.DeepClone();
+            _stored.Prepare(value, contract);
+        }
+
+        return value.Deserialize(_reading.GetTypeInfo(type));
+    }
+
+    private bool NeedsPreparing(Type type) => PreservesReferences ? ContractOf(type).Kind != JsonTypeInfoKind.None : _stored.NeedsPreparing(type);
+
+    private JsonNode? WithReferences(object? value, JsonTypeInfo contract) =>
+        _withReferences is null || contract.Kind == JsonTypeInfoKind.None ? null : NodeOf(value, _withReferences.GetTypeInfo(contract.Type));
+
+    private JsonTypeInfo ContractFor<T>(T document)
+    {
+        var declared = ContractOf(typeof(T));
+        var isPlain = declared is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
+        return document is not null && isPlain ? ContractOf(document.GetType()) : declared;
     }
 }

@@ -1,0 +1,58 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace GossipCluster.Client;
+
+/// <summary>What the serializer's contracts do not say about a class. Native AOT can hide any of it.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2067", Justification = MayBeTrimmed)]
+[UnconditionalSuppressMessage("Trimming", "IL2070", Justification = MayBeTrimmed)]
+[UnconditionalSuppressMessage("Trimming", "IL2075", Justification = MayBeTrimmed)]
+internal static class ClassReflection
+{
+    public const string MayBeTrimmed = "If a member was trimmed, the class is refused with a message that names the cure.";
+
+    private const BindingFlags Own = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    /// <summary>False if a class can have members that reflection does not show.</summary>
+    public static bool IsComplete => RuntimeFeature.IsDynamicCodeSupported;
+
+    /// <summary>The type and its base classes, the nearest first.</summary>
+    public static IEnumerable<Type> LineOf(Type type)
+    {
+        for (var next = type; next is not null && next != typeof(object); next = next.BaseType) yield return next;
+    }
+
+    public static Type[] InterfacesOf(Type type) => type.GetInterfaces();
+
+    public static IEnumerable<FieldInfo> FieldsOf(Type type) => LineOf(type).SelectMany(one => one.GetFields(Own));
+
+    public static IEnumerable<MemberInfo> PublicMembersOf(Type type) =>
+        type.GetMembers(BindingFlags.Instance | BindingFlags.Public).Where(member => member is not ConstructorInfo);
+
+    /// <summary>All constructors except the one that copies a record.</summary>
+    public static IEnumerable<ConstructorInfo> ConstructorsOf(Type type) =>
+        type.GetConstructors(Own).Where(one => one.GetParameters() is not [var only] || only.ParameterType != type);
+
+    public static bool IsAutomatic(PropertyInfo property) =>
+        BackingFieldOf(property) is not null || property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+
+    public static FieldInfo? BackingFieldOf(PropertyInfo property) =>
+        property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Own);
+
+    /// <summary>For <c>Lines</c>, that is <c>_lines</c>, <c>lines</c>, <c>m_lines</c>, or a parameter of the primary constructor.</summary>
+    public static FieldInfo? FieldNamedAfter(PropertyInfo property)
+    {
+        string[] names = [property.Name, $"_{property.Name}", $"m_{property.Name}", $"<{property.Name}>P"];
+        return FieldsOf(property.DeclaringType!).FirstOrDefault(one => names.Contains(one.Name, StringComparer.OrdinalIgnoreCase));
+    }
+
+    public static object? DefaultOf(Type type) =>
+        type.IsValueType && Nullable.GetUnderlyingType(type) is null ? RuntimeHelpers.GetUninitializedObject(type) : null;
+
+    public static Type? DefinitionOf(Type type) => type.IsGenericType ? type.GetGenericTypeDefinition() : null;
+
+    /// <summary>Calls a method. Its exceptions keep their type.</summary>
+    public static object? Call(MethodInfo method, object target, params object?[] arguments) =>
+        method.Invoke(target, BindingFlags.DoNotWrapExceptions, binder: null, arguments, culture: null);
+}

@@ -1,0 +1,46 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace GossipCluster.Client;
+
+/// <summary>The contracts for reading. They also fill the members that the serializer writes, but would not read.</summary>
+internal sealed class ReadingContracts(DocumentJson json) : IJsonTypeInfoResolver
+{
+    public JsonTypeInfo? GetTypeInfo(Type type, JsonSerializerOptions options)
+    {
+        var contract = json.Options.TypeInfoResolver!.GetTypeInfo(type, options);
+        if (contract is null && type == typeof(JsonElement))
+            return JsonMetadataServices.CreateValueInfo<JsonElement>(options, JsonMetadataServices.JsonElementConverter);
+        if (contract is not { Kind: JsonTypeInfoKind.Object } || type.IsAbstract || Nullable.GetUnderlyingType(type) is not null)
+            return contract;
+
+        var stored = json.ClassOf(type);
+        var properties = contract.Properties;
+        if (stored.BetterConstructor is { } constructor) contract.CreateObject = () => constructor.Invoke(parameters: null);
+        for (var i = 0; i < properties.Count; i++)
+        {
+            if (properties[i].Get is null || stored.Find(properties[i].Name) is not { IsComputed: false, IsParameter: false } member) continue;
+
+            var reader = new MemberReader(member, options);
+            if (reader.NeedsJson) properties[i] = TakingJson(properties[i], reader);
+            else if (member.Access == MemberAccess.Setter) properties[i].Set = reader.Assign;
+        }
+
+        return contract;
+    }
+
+    private static JsonPropertyInfo TakingJson(JsonPropertyInfo property, MemberReader reader)
+    {
+        var taking = JsonMetadataServices.CreatePropertyInfo(property.Options, new JsonPropertyInfoValues<JsonElement>
+        {
+            IsProperty = true,
+            IsPublic = true,
+            DeclaringType = property.DeclaringType,
+            PropertyName = property.Name,
+            JsonPropertyName = property.Name,
+            Setter = reader.Read,
+        });
+        taking.IsRequired = property.IsRequired;
+        return taking;
+    }
+}

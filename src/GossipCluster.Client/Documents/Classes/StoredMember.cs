@@ -1,0 +1,132 @@
+using System.Reflection;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace GossipCluster.Client;
+
+/// <summary>How a stored value gets back into its object.</summary>
+internal enum MemberAccess
+{
+    /// <summary>The serializer does it, with a setter or the constructor.</summary>
+    Serializer,
+
+    /// <summary>Through a setter that the serializer does not call.</summary>
+    Setter,
+
+    /// <summary>Into a readonly field, or a get-only auto-property.</summary>
+    Field,
+
+    /// <summary>Into the private field that the property is named after.</summary>
+    View,
+
+    /// <summary>Not at all, because the constructor computes it, or its getter computes and caches it.</summary>
+    Derived,
+
+    /// <summary>Not at all, because its getter computes it.</summary>
+    Computed,
+}
+
+/// <summary>A property or field that is stored.</summary>
+internal sealed class StoredMember
+{
+    public StoredMember(StoredClass owner, JsonPropertyInfo property)
+    {
+        Owner = owner;
+        Property = property;
+        Contract = PropertyContract.Of(property, owner.Contract);
+        (Access, Field) = FindAccess();
+        if (Field is { IsInitOnly: true } && IsImmutable(Field.FieldType) && owner.Samples.FollowsFromArguments(property))
+            Access = MemberAccess.Derived;
+    }
+
+    public StoredClass Owner { get; }
+
+    public JsonPropertyInfo Property { get; }
+
+    /// <summary>How its value is written.</summary>
+    public JsonTypeInfo Contract { get; }
+
+    public MemberAccess Access { get; }
+
+    /// <summary>The field that takes the value of a member without a setter, if reflection shows it.</summary>
+    public FieldInfo? Field { get; }
+
+    public string Name => Property.Name;
+
+    public bool IsComputed => Access is MemberAccess.Computed or MemberAccess.Derived;
+
+    public bool IsCollection => Contract.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
+
+    public bool IsParameter => Property.AssociatedParameter is not null && Owner.BetterConstructor is null;
+
+    /// <summary>The comparer that the initializer gives to a set or dictionary; null for the default one.</summary>
+    public object? Comparer => CollectionAccess.CanHaveComparer(Contract) && Owner.Samples.TryGetInitial(Holder, out var initial)
+        ? CollectionAccess.OwnComparerOf(initial)
+        : null;
+
+    /// <summary>True if the application has told the serializer to fill the existing value.</summary>
+    public bool IsPopulated => JsonObjectCreationHandling.Populate == (Property.ObjectCreationHandling
+        ?? Owner.Contract.PreferredPropertyObjectCreationHandling
+        ?? Contract.Options.PreferredObjectCreationHandling);
+
+    /// <summary>What holds the value. For a view, that is the private collection.</summary>
+    public object? Holder(object owner) => Field is null ? Property.Get!(owner) : Field.GetValue(owner);
+
+    public override string ToString() => $"{Owner.Contract.Type.Name}.{(Property.AttributeProvider as MemberInfo)?.Name ?? Name}";
+
+    private (MemberAccess, FieldInfo?) FindAccess()
+    {
+        if (IsParameter) return (MemberAccess.Serializer, null);
+
+        var declared = Property.AttributeProvider as PropertyInfo;
+        if (declared?.SetMethod is { } setter && (!setter.IsPublic || Property.AssociatedParameter is not null))
+            return (MemberAccess.Setter, null);
+        if (Property.Set is not null) return (MemberAccess.Serializer, null);
+        if (Property.AttributeProvider is FieldInfo { IsInitOnly: true } own) return (MemberAccess.Field, own);
+        if (declared is not { SetMethod: null }) return (MemberAccess.Computed, null);
+
+        var named = ClassReflection.FieldNamedAfter(declared);
+        var backing = ClassReflection.BackingFieldOf(declared);
+        if ((backing ?? named) is { } candidate && IsCache(candidate)) return (MemberAccess.Derived, null);
+        if (named is not null && IsViewOf(named)) return (MemberAccess.View, named);
+        if (backing is not null) return (MemberAccess.Field, backing);
+        if (IsPopulated && Contract.Kind == JsonTypeInfoKind.Object) return (MemberAccess.Serializer, null);
+
+        var canFill = IsCollection && CollectionAccess.IsMutable(Contract.Type) && (IsPopulated || ClassReflection.IsAutomatic(declared));
+        return (canFill ? MemberAccess.Field : MemberAccess.Computed, null);
+    }
+
+    private bool IsViewOf(FieldInfo candidate)
+    {
+        var fits = candidate.FieldType == Contract.Type || (IsCollection && CollectionAccess.HaveSameItems(candidate.FieldType, Contract.Type));
+        return fits && !Owner.Contract.Properties.Any(other => MayWrite(other, candidate));
+    }
+
+    /// <summary>If another member stores the field, an outdated view must not overwrite it.</summary>
+    private static bool MayWrite(JsonPropertyInfo other, FieldInfo candidate) => other.AttributeProvider switch
+    {
+        _ when other is { Set: null, AssociatedParameter: null } => false,
+        PropertyInfo property => !ClassReflection.IsAutomatic(property) && ClassReflection.FieldNamedAfter(property) is null,
+        var member => candidate.Equals(member),
+    };
+
+    /// <summary>True if the getter fills the field. An id or a mutable collection that is created on demand is still state.</summary>
+    private bool IsCache(FieldInfo candidate)
+    {
+        if (ClassReflection.DefinitionOf(candidate.FieldType) == typeof(Lazy<>)) return true;
+        if (candidate.IsInitOnly || !IsImmutable(Contract.Type) || Owner.Samples.Create() is not { } sample) return false;
+
+        var before = candidate.GetValue(sample);
+        var hasRun = ClassSamples.OrNull(() => Property.Get!(sample) ?? sample) is not null;
+        return (!hasRun || !Equals(before, candidate.GetValue(sample))) && Owner.Samples.IsRepeatable(Property);
+    }
+
+    private bool IsImmutable(Type type) => IsCollection
+        ? !CollectionAccess.IsMutable(type) && IsValue(Contract.ElementType!)
+        : IsValue(type);
+
+    private static bool IsValue(Type type) => IsScalar(type)
+        || (!type.IsAbstract && ClassReflection.FieldsOf(type).All(one => one.IsInitOnly && IsScalar(one.FieldType)));
+
+    private static bool IsScalar(Type type) => type.IsValueType || type == typeof(string);
+}
