@@ -49,6 +49,10 @@ public sealed record GossipClusterClientOptions
     /// <value>Default: the system's clock.</value>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
+    /// <summary>The mode of edits of documents that name none.</summary>
+    /// <value>Default: <see cref="EditMode.Merge"/>. Behind a decorator, use <see cref="DocumentType.With(EditMode)"/> instead.</value>
+    public EditMode EditMode { get; init; }
+
     /// <summary>True if <see cref="Handler"/> calls a node in this process. Errors then name no address, because none was used.</summary>
     internal bool IsInProcess { get; init; }
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
 
@@ -38,20 +37,6 @@ public sealed partial class OfflineBucket
         return RunEditAsync(key, initial, edit, mode, cancel)!;
     }
 
-    private static void AddGuards(DocumentDifference difference, string? stored, EditMode mode)
-    {
-        if (mode == EditMode.Merge)
-        {
-            foreach (var (pointer, value) in difference.Replaced) difference.Steps.Expect(pointer, value);
-            foreach (var pointer in difference.ReplacedMissing) difference.Steps.ExpectMissing(pointer);
-        }
-        else if (mode == EditMode.IfUnchanged)
-        {
-            if (stored is null) difference.Steps.ExpectMissing(string.Empty);
-            else difference.Steps.Expect(string.Empty, JsonNode.Parse(stored));
-        }
-    }
-
     /// <summary>The callback runs outside the lock and in the caller's context, so it may use a user interface.</summary>
     private async Task<T?> RunEditAsync<T>(string key, T? initial, Func<T, T> edit, EditMode mode, CancellationToken cancel)
         where T : class
@@ -64,12 +49,12 @@ public sealed partial class OfflineBucket
 
             JsonElement? stored = text is null ? null : JsonElement.Parse(text);
             var (edited, difference) = ObjectEdit.Run(stored, initial, edit, _json, $"{Name}/{key}");
-            if (difference.Steps.IsEmpty) return edited;
+            var steps = difference.ForDevice(mode, StepForm.Older);
+            if (steps.IsEmpty) return edited;
 
             // The document may exist only through a waiting change, which can still be refused.
-            if (text is not null && initial is not null) difference.Steps.Default(string.Empty, _json.Write(initial));
-            AddGuards(difference, text, mode);
-            var step = (Step.Edit(key, difference.Steps.Json), new DocumentClass(typeof(T), _json.Options));
+            if (text is not null && initial is not null) steps.Default(string.Empty, _json.Write(initial));
+            var step = (Step.Edit(key, steps.Json), new DocumentClass(typeof(T), _json.Options));
             var isStored = await WriteAsync((rules, now) => rules.Read(key) == text ? rules.MakeTyped([step], now) : null, cancel);
             if (isStored) return edited;
         }

@@ -15,6 +15,7 @@ public sealed class BadSettingsTests : ApplicationTest
     [InlineData("store:RequestTimeout", "-00:00:05", "00:00:10")]
     [InlineData("store:RequestTimeout", "99999999999", "00:00:10")]
     [InlineData("DisableTracing", "yes", "true or false")]
+    [InlineData("EditMode", "Fast", "Available")]
     [InlineData("RequestTimout", "00:00:05", "RequestTimeout")]
     public async Task A_bad_setting_of_the_client_is_explained(string key, string value, string advice)
     {

@@ -5,10 +5,15 @@ namespace GossipCluster.Client;
 /// <content>Edits, which write the difference that a callback has made.</content>
 public sealed partial class DocumentType
 {
+    private EditMode? Mode { get; init; }
+
+    /// <summary>The same documents, with this mode for all edits that name none.</summary>
+    public DocumentType With(EditMode mode) => new(_client, _name, _json) { Mode = mode };
+
     /// <summary>Reads a document, runs the callback, and writes what it has changed. Members that the class does not know stay.</summary>
     /// <remarks>
-    /// The callback runs again after a conflict, so it should have no other effects. <c>order.Views++</c> sets a number: to count
-    /// concurrently, use <see cref="IncrementAsync"/>.
+    /// The callback runs again after a conflict, so it should have no other effects. To add to a number on both sides of a split,
+    /// mark it with <see cref="SumAttribute"/>.
     /// </remarks>
     /// <returns>
     /// The edited object, or with <see cref="WriteOptions.ReturnBody"/> the merged one. If there is no such document,
@@ -44,7 +49,7 @@ public sealed partial class DocumentType
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentNullException.ThrowIfNull(edit);
-        options ??= EditOptions.None;
+        options = (options ?? EditOptions.None).WithDefault(Mode ?? (_client as GossipClusterClient)?.Options.EditMode);
         var run = new DocumentEdit<T>(_client, new DataKey(_name, bucket, key), _json, edit, options) { Initial = initial };
         return run.RunAsync(cancel);
     }

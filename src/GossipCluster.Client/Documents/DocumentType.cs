@@ -35,10 +35,10 @@ public sealed partial class DocumentType : BucketType<JsonElement>
     }
 
     /// <summary>The same documents through the source generator. Names are in camel case, unless the context has another policy.</summary>
-    public DocumentType With(JsonSerializerContext context) => new(_client, _name, DocumentJson.Of(context));
+    public DocumentType With(JsonSerializerContext context) => new(_client, _name, DocumentJson.Of(context)) { Mode = Mode };
 
     /// <summary>The same documents with your own options of the serializer. Keep the result, because it copies the options.</summary>
-    public DocumentType With(JsonSerializerOptions options) => new(_client, _name, DocumentJson.Of(options));
+    public DocumentType With(JsonSerializerOptions options) => new(_client, _name, DocumentJson.Of(options)) { Mode = Mode };
 
     /// <summary>Reads a document. If the key does not exist, the value is the default of its type.</summary>
     /// <exception cref="JsonException">The document does not fit the class.</exception>

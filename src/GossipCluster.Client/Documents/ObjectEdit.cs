@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 
 namespace GossipCluster.Client;
 
@@ -24,14 +23,13 @@ internal static class ObjectEdit
         JsonElement? stored, T? initial, Func<T, T> edit, DocumentJson json, string place)
         where T : class
     {
-        var document = json.Read<T>(stored ?? JsonElement.Parse(json.Write(initial).ToJsonString()), place);
-        var before = json.Write(document);
+        var tracked = new TrackedObject<T>(stored, initial, json, place);
+        var document = tracked.Value;
         var edited = edit(document) ?? throw new InvalidOperationException("The edit has returned null. To delete, use DeleteAsync.");
         if (!ReferenceEquals(edited, document) && IsMemberOf(document, edited, json))
             throw new InvalidOperationException("The edit has returned a member of the document. Use braces: x => { x.Parent = y; }");
 
-        var members = stored is { } existing ? JsonObject.Create(existing) : null;
-        return (edited, DocumentDifference.Between(members, before, json.Write(edited)));
+        return (edited, tracked.DifferenceTo(edited));
     }
 
     /// <summary>For <c>item => item.Parent = other</c>, the compiler chooses the overload that would store the other item.</summary>

@@ -12,6 +12,7 @@ public sealed class GossipClusterClientSettings
         "must be more than zero and less than a day. Write ten seconds as 00:00:10, because a number alone means days.";
 
     private static readonly string[] Switches = [nameof(DisableHealthChecks), nameof(DisableTracing), nameof(DisableMetrics)];
+    private static readonly string[] Modes = Enum.GetNames<EditMode>();
 
     /// <summary>The nodes and the token. The token is sent only to these nodes.</summary>
     /// <value><c>Nodes=https://n1:8098,https://n2:8098;Token=gct_…</c>, or only the addresses.</value>
@@ -19,6 +20,9 @@ public sealed class GossipClusterClientSettings
 
     /// <inheritdoc cref="GossipClusterClientOptions.RequestTimeout"/>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromSeconds(10);
+
+    /// <inheritdoc cref="GossipClusterClientOptions.EditMode"/>
+    public EditMode EditMode { get; set; }
 
     /// <summary>True to add no health check.</summary>
     public bool DisableHealthChecks { get; set; }
@@ -65,6 +69,7 @@ public sealed class GossipClusterClientSettings
             Nodes = [.. ((string)nodes).Split(',').Select(node => Uri.TryCreate(node, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" ? url : throw Invalid())],
             Token = (string?)token,
             RequestTimeout = RequestTimeout,
+            EditMode = EditMode,
         };
     }
 
@@ -73,7 +78,9 @@ public sealed class GossipClusterClientSettings
         bool Is(string known) => name.Equals(known, StringComparison.OrdinalIgnoreCase);
         if (Is(nameof(ConnectionString))) return null;
         if (Switches.Any(Is)) return bool.TryParse(value, out _) ? null : "must be true or false.";
-        if (!Is(nameof(RequestTimeout))) return $"is not one of ConnectionString, RequestTimeout, {string.Join(", ", Switches)}.";
+        if (Is(nameof(EditMode)))
+            return Modes.Contains(value, StringComparer.OrdinalIgnoreCase) ? null : $"must be one of {string.Join(", ", Modes)}.";
+        if (!Is(nameof(RequestTimeout))) return $"is not one of ConnectionString, RequestTimeout, EditMode, {string.Join(", ", Switches)}.";
         return TimeSpan.TryParse(value, CultureInfo.InvariantCulture, out var time) && IsTimeout(time) ? null : TimeoutRule;
     }
 

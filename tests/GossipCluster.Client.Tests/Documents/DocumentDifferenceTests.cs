@@ -1,7 +1,10 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Client.Differences;
 
 namespace GossipCluster.Client.Tests.Documents;
 
+/// <summary>The steps of version 0.5, as its nodes get them.</summary>
 public sealed class DocumentDifferenceTests
 {
     [Theory]
@@ -17,14 +20,8 @@ public sealed class DocumentDifferenceTests
     [InlineData("{}", "{'l':null}", "{'l':[1]}", "{'append':{'/l':[1]}}")]
     [InlineData("{}", "{'l':[1]}", "{'l':[1,2]}", "{'default':{'/l':[1]},'append':{'/l':[2]}}")]
     [InlineData("null", "{'o':{'l':[1]}}", "{'o':{'l':[1,2]}}", "{'default':{'':{'o':{'l':[1]}}},'append':{'/o/l':[2]}}")]
-    public void Changes_that_merge_need_no_condition(string stored, string before, string after, string steps)
-    {
-        var difference = Between(stored, before, after);
-
-        Assert.Equal(steps, TextOf(difference.Steps.Json));
-        Assert.Empty(difference.Replaced);
-        Assert.False(difference.ReplacesMissing);
-    }
+    public void Changes_that_merge_need_no_condition(string stored, string before, string after, string steps) =>
+        Assert.Equal(steps, TextOf(Between(stored, before, after)));
 
     [Theory]
     [InlineData("[{'n':1,'s':'b'},{'n':1,'s':'a'}]", "[{'n':1,'s':'b','x':2},{'n':1,'s':'a','x':1}]")]
@@ -43,7 +40,7 @@ public sealed class DocumentDifferenceTests
     [InlineData("[{'s':'a'}]", "[{'s':'a'}]", "[{'s':'b'}]", "[{'s':'b'}]")]
     [InlineData("[{'n':1,'x':1},{'n':1,'x':2}]", "[{'n':1},{'n':1}]", "[{'n':5},{'n':1}]", "[{'n':5,'x':1},{'n':1,'x':2}]")]
     [InlineData("[{'id':2,'x':2},{'id':1,'x':1}]", "[{'id':1},{'id':2}]", "[{'id':2}]", "[{'id':2,'x':2}]")]
-    [InlineData("[[{'o':{'N':1,'x':1}}]]", "[[{'o':{'n':1}}]]", "[[{'o':{'n':2}}]]", "[[{'o':{'n':2,'x':1}}]]")]
+    [InlineData("[[{'o':{'N':1,'x':1}}]]", "[[{'o':{'n':1}}]]", "[[{'o':{'n':2}}]]", "[[{'o':{'N':2,'x':1}}]]")]
     public void Replaced_equal_sorted_and_nested_elements_get_only_their_own(string stored, string before, string after, string written) =>
         Assert.Equal(written, WrittenArray(stored, before, after));
 
@@ -70,14 +67,20 @@ public sealed class DocumentDifferenceTests
     private static string WrittenArray(string stored, string before, string after)
     {
         var difference = Between($"{{'l':{stored}}}", $"{{'l':{before}}}", $"{{'l':{after}}}");
-        Assert.Equal(stored, TextOf(difference.Replaced["/l"]));
-        return TextOf(difference.Steps.Json["set"]!["/l"]);
+        Assert.Equal(stored, TextOf(difference["expect"]!["/l"]));
+        return TextOf(difference["set"]!["/l"]);
     }
 
-    private static DocumentDifference Between(string stored, string before, string after) =>
-        DocumentDifference.Between(Parse(stored), Parse(before)!, Parse(after)!);
+    private static JsonObject Between(string stored, string before, string after)
+    {
+        var difference = new DocumentDifference(Parse(stored), new(Parse(before), null, null), new(Parse(after), null, null));
+        var plan = difference.Plan(EditRoute.Direct, StepForm.Older);
+        var steps = plan.ToSteps();
+        new EditChecks(EditMode.Merge).AddTo(steps, plan, StepForm.Older, attempt: 1);
+        return steps.Json;
+    }
 
-    private static JsonObject? Parse(string json) => JsonNode.Parse(json.Replace('\'', '"'))?.AsObject();
+    private static JsonElement Parse(string json) => json == "null" ? default : JsonElement.Parse(json.Replace('\'', '"'));
 
     private static string TextOf(JsonNode? json) => json!.ToJsonString().Replace('"', '\'');
 }

@@ -75,7 +75,7 @@ public sealed partial class DocumentTypeTests
         await client.Documents.With(Generated.Default)
             .EditAsync<Order>("b", "k", order => order.Days.Add(DayOfWeek.Sunday), cancel: Cancel);
 
-        Assert.EndsWith("""{"append":{"/days":[0]}}""", server.Requests[1], StringComparison.Ordinal);
+        Assert.EndsWith(""","append":{"/days":[0]}}""", server.Requests[1], StringComparison.Ordinal);
         Assert.Contains("Idempotency-Key", server.Requests[1], StringComparison.Ordinal);
         Assert.Equal(server.Requests[1], server.Requests[2]);
     }

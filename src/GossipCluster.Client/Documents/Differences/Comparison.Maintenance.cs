@@ -1,0 +1,84 @@
+using System.Text.Json;
+
+namespace GossipCluster.Client.Differences;
+
+/// <content>What an edit writes although its callback has not changed it: defaults, and computed members that are stale.</content>
+internal sealed partial class Comparison
+{
+    // Later edits do the rest.
+    private const int MaintenanceStepsMax = 1000;
+
+    private int _maintenanceSteps;
+
+    /// <summary>False to write only what the callback has changed.</summary>
+    public bool Maintains { get; init; } = true;
+
+    /// <summary>A step in an object that somebody has removed would get the whole change of a device refused.</summary>
+    private bool MaintainsUnchanged => Maintains && route != EditRoute.Device;
+
+    private static bool HasComputed(Snapshot value) => value.Shape?.HasComputed == true || value.Parts.Any(HasComputed);
+
+    private void MaintainMember(Place owner, StoredMembers members, string name, Snapshot value, bool storesDefaults)
+    {
+        if (!Maintains || IsOlder || _maintenanceSteps >= MaintenanceStepsMax) return;
+
+        // A stored null would refuse the increments and appends that a missing member takes.
+        var (storedName, stored) = members.Find(name);
+        if (stored.IsMissing() ? value.IsNothing : stored.IsSame(value.Json)) return;
+
+        var place = owner.Member(storedName, stored);
+        if (value.IsComputed)
+        {
+            _maintenanceSteps++;
+            SetComputed(place, value);
+        }
+        else if (!stored.IsMissing())
+        {
+            MaintainInside(place, value, storesDefaults);
+        }
+        else if (storesDefaults && value.Member?.IsConstantDefault(value.Json) == true)
+        {
+            _maintenanceSteps++;
+            plan.Default(place, value.Json);
+        }
+    }
+
+    private void MaintainInside(Place place, Snapshot value, bool storesDefaults)
+    {
+        if (!MaintainsUnchanged || place.Value.ValueKind != value.Kind) return;
+
+        if (value.Kind == JsonValueKind.Object)
+        {
+            var members = new StoredMembers(place.Value, value);
+            foreach (var (name, member) in value.Members) MaintainMember(place, members, name, member, storesDefaults);
+        }
+        else if (value.Kind == JsonValueKind.Array && HasElementSteps(value) && HasComputed(value))
+        {
+            var origins = new ElementOrigins(place.Value, value);
+            MaintainElements(place, value, Enumerable.Range(0, value.Elements.Length), origins, new ElementNames(origins));
+        }
+    }
+
+    /// <summary>Unchanged elements get no defaults, so that the change of one element stays small.</summary>
+    private void MaintainElements(Place list, Snapshot read, IEnumerable<int> unchanged, ElementOrigins origins, ElementNames names)
+    {
+        if (!MaintainsUnchanged || !origins.IsComplete) return;
+
+        foreach (var index in unchanged)
+        {
+            var element = read.Elements[index];
+            var stored = origins.ValueOf(index);
+            if (stored.IsSame(element.Json) || !HasComputed(element)) continue;
+
+            var name = names.Of(origins.PlaceOf(index));
+            if (name.IsUnique && name.Fits) MaintainInside(list.Element(name.Match, stored), element, storesDefaults: false);
+        }
+    }
+
+    private void SetComputed(Place place, Snapshot value)
+    {
+        plan.Check(plan.Root, CheckKind.Document);
+        plan.Check(place, CheckKind.Value);
+        plan.SetComputed(place, value.Json);
+    }
+}

@@ -1,0 +1,176 @@
+using System.Collections;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Client.Differences;
+
+/// <summary>How an edit reaches the cluster.</summary>
+internal enum EditRoute
+{
+    Direct,
+    Transaction,
+    Device,
+}
+
+/// <summary>Walks an object before and after its callback, beside the stored document, and plans the steps and their checks.</summary>
+internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepForm form)
+{
+    // A node stores a replacement or an array in at most 4 MiB.
+    private const int WholeBytesMax = 3 << 20;
+
+    private bool IsOlder => form == StepForm.Older;
+
+    /// <summary>The rules of an endpoint may allow only the steps and paths that version 0.5 sends.</summary>
+    private bool HasOlderRules => IsOlder && route == EditRoute.Device;
+
+    public void CompareDocuments(Snapshot before, Snapshot after)
+    {
+        var root = plan.Root.Value.IsMissing() ? plan.Default(plan.Root, before.Json) : plan.Root;
+        if (before.IsSame(after)) CompareMembers(root, before, before);
+        else CompareObjects(root, before, after);
+    }
+
+    /// <summary>For values that differ.</summary>
+    private void CompareValues(Place place, Snapshot before, Snapshot after)
+    {
+        if ((before.IsSum || after.IsSum) && !HasOlderRules && TryIncrement(place, before, after)) return;
+
+        var isNew = before.IsNothing && place.Value.IsMissing();
+        var isAlike = before.Kind == after.Kind && place.CanHave(after.Kind);
+        if (after.Kind == JsonValueKind.Object && isNew) AddObject(place, after);
+        else if (after.Kind == JsonValueKind.Object && isAlike) CompareObjects(place, before, after);
+        else if (after.Kind == JsonValueKind.Array && (isNew || isAlike)) CompareLists(place, before, after);
+        else Assign(place, before, after);
+    }
+
+    private void CompareObjects(Place place, Snapshot before, Snapshot after)
+    {
+        if (Replacements.IsReplaced(before, after, place.IsRoot))
+        {
+            plan.Check(place, CheckKind.Value, isForDevices: true);
+            var needsMembers = HasOlderRules && (place.IsRoot || before["$type"].IsSame(after["$type"]));
+            if (!needsMembers)
+            {
+                WriteWhole(place, before, after);
+                return;
+            }
+        }
+
+        if (place.Value.IsMissing()) place = plan.Default(place, before.Json);
+        var isAssigned = after.IsAssignedOver(before);
+        if (isAssigned && after.IsSingle && !place.IsRoot && !place.IsInElement) place = place with { IsGuarded = true };
+
+        var start = plan.Now;
+        var stored = CompareMembers(place, before, after);
+        if (plan.Now.Steps == start.Steps) return;
+
+        if (after.Shape?.HasComputed == true) plan.Check(plan.Root, CheckKind.Document);
+
+        // A member of one kind of object must not land in another kind.
+        if (!after[after.Discriminator].IsNothing)
+        {
+            var kind = stored.PlaceOf(after.Discriminator, place);
+            plan.Check(kind, CheckKind.Value, isForDevices: !kind.Stored.IsMissing());
+        }
+
+        if (plan.Now.Overwrites == start.Overwrites) return;
+
+        if (isAssigned && after.IsSingle) CheckAssigned(place, stored, before, after);
+        else if (after.Instance is IDictionary && (isAssigned || !before.Members.Keys.All(after.Members.ContainsKey)))
+            plan.Check(place, CheckKind.Dictionary);
+    }
+
+    private StoredMembers CompareMembers(Place place, Snapshot before, Snapshot after)
+    {
+        var stored = new StoredMembers(place.Value, before);
+        foreach (var (name, old) in before.Members)
+        {
+            if (!after.Members.ContainsKey(name)) CompareValues(stored.PlaceOf(name, place), old, Snapshot.Missing);
+        }
+
+        foreach (var (name, value) in after.Members)
+        {
+            var old = before[name];
+            if (old.IsSame(value)) MaintainMember(place, stored, name, old, storesDefaults: true);
+            else if (value.IsComputed && !IsOlder) SetComputed(stored.PlaceOf(name, place), value);
+            else CompareValues(stored.PlaceOf(name, place), old, value);
+        }
+
+        return stored;
+    }
+
+    private void CheckAssigned(Place place, StoredMembers stored, Snapshot before, Snapshot after)
+    {
+        plan.Check(place, CheckKind.Object);
+        foreach (var (name, value) in after.Members)
+        {
+            if (before[name].IsSame(value)) plan.Check(stored.PlaceOf(name, place), CheckKind.Unchanged);
+        }
+    }
+
+    /// <summary>Another client may add the same container meanwhile. Members that are left empty must not replace its values.</summary>
+    private void AddObject(Place place, Snapshot added)
+    {
+        var isContainer = Replacements.IsContainer(added);
+        plan.Check(place, CheckKind.Value, isForDevices: !isContainer && !place.IsInNewContainer);
+        if (!isContainer && !IsOlder)
+        {
+            WriteWhole(place, Snapshot.Missing, added);
+            return;
+        }
+
+        var members = new JsonObject(added.Members
+            .Where(member => member.Value is { IsNothing: true } or { Kind: JsonValueKind.Array, Elements: [] })
+            .Select(member => KeyValuePair.Create(member.Key, member.Value.Json.ToNode())));
+        var empty = new Snapshot(members.ToElement(), instance: null, declared: null);
+        CompareMembers(plan.Default(place, empty.Json) with { IsGuarded = false, IsInNewContainer = true }, empty, added);
+    }
+
+    private bool TryIncrement(Place place, Snapshot before, Snapshot after)
+    {
+        if (Sums.AmountOf(place, before, after) is not { } amount) return false;
+        if (IsOlder && !Sums.IsInteger(place, amount))
+        {
+            plan.Check(place, CheckKind.Deciding);
+            return false;
+        }
+
+        if (place.Value.IsMissing() && !before.IsNothing) plan.Default(place, before.Json);
+        plan.Increment(place, amount);
+        return true;
+    }
+
+    private void Assign(Place place, Snapshot before, Snapshot after)
+    {
+        var isRemoved = after.Json.IsMissing();
+        var decides = isRemoved
+            ? place.Stored.ValueKind == JsonValueKind.Array
+            : before.Kind == JsonValueKind.Array || after.Kind is JsonValueKind.Array or JsonValueKind.Object;
+
+        // An assigned sum would drop what other devices have added.
+        var isGuarded = (place.IsGuarded || after.IsSum) && !after.IsComputed && !before.IsComputed;
+        plan.Check(place, decides ? CheckKind.Deciding : CheckKind.Value, isForDevices: decides || isGuarded);
+        if (isRemoved) plan.Remove(place);
+        else WriteWhole(place, before, after);
+    }
+
+    private void WriteWhole(Place place, Snapshot before, Snapshot after)
+    {
+        var value = StoredValues.KeepIn(place, before, after);
+
+        // Writes that decide are never concurrent, and an object in an element is always whole.
+        var canMix = value is JsonObject && route == EditRoute.Direct && !place.IsInElement && (after.IsSingle || after.IsWhole);
+        var fits = place.Value.Text().Length + after.Json.Text().Length <= WholeBytesMax;
+        if (canMix && fits && !IsOlder) plan.Replace(place, value);
+        else if (place.IsRoot) SetMembers(place, (JsonObject)value!);
+        else plan.Set(place, value);
+    }
+
+    /// <summary>A set of the root would be a put, which also creates a document that was deleted.</summary>
+    private void SetMembers(Place root, JsonObject document)
+    {
+        foreach (var old in root.Value.EnumerateObject().Where(member => !document.ContainsKey(member.Name)))
+            plan.Remove(root.Member(old.Name, old.Value));
+        foreach (var (name, value) in document) plan.Set(root.Member(name, value: default), value);
+    }
+}

@@ -1,0 +1,60 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+
+namespace GossipCluster.Client.Differences;
+
+/// <summary>A stored property or field, with its marks.</summary>
+internal sealed class MemberShape
+{
+    private readonly ClassShape _owner;
+    private readonly JsonPropertyInfo _property;
+    private ClassShape? _declared;
+
+    public MemberShape(ClassShape owner, JsonPropertyInfo property)
+    {
+        _owner = owner;
+        _property = property;
+        IsSum = Has(typeof(SumAttribute));
+        IsWhole = Has(typeof(WholeAttribute));
+        IsComputed = owner.Json.IsComputed(owner.Contract, property);
+    }
+
+    public string Name => _property.Name;
+
+    public bool IsSum { get; }
+
+    public bool IsWhole { get; }
+
+    /// <summary>True if the class writes the member, but never reads it back.</summary>
+    public bool IsComputed { get; }
+
+    public bool IsNullable => _property.IsGetNullable;
+
+    /// <summary>Null if the member has a converter of its own, so that its type says nothing about its JSON.</summary>
+    public ClassShape? Declared => _declared ??= _property.CustomConverter is null ? _owner.Find(_property.PropertyType) : null;
+
+    public object? ValueIn(object? owner) => owner is null ? null : _property.Get!(owner);
+
+    /// <summary>True if the member always reads as this value while it is missing.</summary>
+    public bool IsConstantDefault(JsonElement value) =>
+        _owner.Json.ConstantsOf(_owner.Contract.Type).TryGetValue(Name, out var constant) && JsonNode.DeepEquals(constant, value.ToNode());
+
+    public bool IsCalled(string name) => name.Equals(Name, StringComparison.OrdinalIgnoreCase)
+        || name.Equals((_property.AttributeProvider as MemberInfo)?.Name, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>In a positional record, the compiler puts a mark on the parameter. That may be the one of a base record.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The generated contract keeps the constructor that it calls.")]
+    public bool Has(Type mark)
+    {
+        if (_property.AssociatedParameter?.AttributeProvider?.IsDefined(mark, inherit: true) == true) return true;
+        if (_property.AttributeProvider is not MemberInfo member) return false;
+
+        const BindingFlags all = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+        return Attribute.IsDefined(member, mark) || _property.DeclaringType.GetConstructors(all)
+            .SelectMany(constructor => constructor.GetParameters())
+            .Any(parameter => parameter.Name == member.Name && parameter.IsDefined(mark));
+    }
+}

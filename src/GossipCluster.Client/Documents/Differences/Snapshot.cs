@@ -1,0 +1,118 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Client.Differences;
+
+/// <summary>A value as its class writes it, with the instance that it comes from. Another instance later means an assignment.</summary>
+internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? declared, MemberShape? member = null)
+{
+    private static readonly ConditionalWeakTable<Type, StrongBox<bool>> SetTypes = [];
+
+    private OrderedDictionary<string, Snapshot>? _members;
+    private Snapshot[]? _elements;
+
+    public static Snapshot Missing { get; } = new(json: default, instance: null, declared: null);
+
+    public JsonElement Json => json;
+
+    public JsonValueKind Kind => json.ValueKind;
+
+    /// <summary>Null for scalars, and for the parts of a value that a converter writes.</summary>
+    public object? Instance => instance;
+
+    public ClassShape? Shape { get; } = declared?.For(instance);
+
+    /// <summary>The member of a class that has this value.</summary>
+    public MemberShape? Member => member;
+
+    public bool IsSum { get; private init; }
+
+    public bool IsWhole => member?.IsWhole == true || Shape?.IsWhole == true;
+
+    public bool IsComputed => member?.IsComputed == true;
+
+    public bool IsNothing => Kind is JsonValueKind.Undefined or JsonValueKind.Null;
+
+    /// <summary>True for one value of an application's type; false for a collection, and for JSON without a class.</summary>
+    public bool IsSingle => Shape?.IsClass == true || instance is not (null or IEnumerable or JsonElement or JsonDocument);
+
+    /// <summary>True for a collection that has no order and no duplicates.</summary>
+    public bool IsSet => instance is not null && SetTypes.GetValue(instance.GetType(), static type => new(IsSetType(type))).Value;
+
+    public string Discriminator => declared?.Discriminator ?? Shape?.Discriminator ?? "$type";
+
+    public IReadOnlyList<string> Key => Shape is { IsClass: true } ? Shape.Key : json.Member("id").IsMissing() ? [] : ["id"];
+
+    public OrderedDictionary<string, Snapshot> Members => _members ??= ReadMembers();
+
+    public Snapshot[] Elements => _elements ??= ReadElements();
+
+    public IEnumerable<Snapshot> Parts => Kind switch
+    {
+        JsonValueKind.Object => Members.Values,
+        JsonValueKind.Array => Elements,
+        _ => [],
+    };
+
+    public Snapshot this[string name] => Members.GetValueOrDefault(name, Missing);
+
+    /// <summary>Notes all instances now, before a callback changes them.</summary>
+    public void Freeze()
+    {
+        if (instance is null) return;
+        foreach (var part in Parts) part.Freeze();
+    }
+
+    public bool IsSame(Snapshot other) => json.IsSame(other.Json);
+
+    /// <summary>A struct has no identity, so each change of it counts as an assignment.</summary>
+    public bool IsAssignedOver(Snapshot before) => !ReferenceEquals(instance, before.Instance);
+
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "The interface is named here, so it is kept.")]
+    private static bool IsSetType(Type type) =>
+        type.GetInterfaces().Any(one => one.IsGenericType && one.GetGenericTypeDefinition() == typeof(ISet<>));
+
+    private static bool HasParts(JsonElement value) => value.ValueKind is JsonValueKind.Object or JsonValueKind.Array;
+
+    private OrderedDictionary<string, Snapshot> ReadMembers()
+    {
+        if (Kind != JsonValueKind.Object) return new(StringComparer.Ordinal);
+
+        var count = json.GetPropertyCount();
+        var members = new OrderedDictionary<string, Snapshot>(count, StringComparer.Ordinal);
+
+        // The serializer writes the entries of a dictionary in the order of its enumerator.
+        var entries = Shape?.Element is not null && instance is IDictionary all && all.Count == count ? all.GetEnumerator() : null;
+        foreach (var property in json.EnumerateObject())
+        {
+            var name = property.Name;
+            entries?.MoveNext();
+            members[name] = Shape?.Member(name) is { } known ? MemberOf(property.Value, known) : EntryOf(property.Value, name, entries);
+        }
+
+        return members;
+    }
+
+    private Snapshot MemberOf(JsonElement value, MemberShape known) => HasParts(value)
+        ? new Snapshot(value, known.ValueIn(instance), known.Declared, known) { IsSum = known.IsSum }
+        : new Snapshot(value, instance: null, declared: null, known) { IsSum = known.IsSum };
+
+    private Snapshot EntryOf(JsonElement value, string name, IDictionaryEnumerator? entries) => HasParts(value)
+        ? new Snapshot(value, entries?.Value ?? (instance as JsonObject)?[name], Shape?.Element) { IsSum = IsSum }
+        : new Snapshot(value, instance: null, declared: null) { IsSum = IsSum };
+
+    private Snapshot[] ReadElements()
+    {
+        if (Kind != JsonValueKind.Array) return [];
+
+        JsonElement[] values = [.. json.EnumerateArray()];
+        var isListed = (Shape?.Element is not null || instance is JsonArray) && values.Any(HasParts);
+        object?[] instances = isListed && instance is IEnumerable all ? [.. all] : [];
+        return [.. values.Select((value, place) => HasParts(value)
+            ? new Snapshot(value, instances.Length == values.Length ? instances[place] : null, Shape?.Element)
+            : new Snapshot(value, instance: null, declared: null))];
+    }
+}

@@ -1,0 +1,51 @@
+using System.Text.Json;
+
+namespace GossipCluster.Client.Differences;
+
+/// <summary>Finds the members of an object in its stored form, where a name can have another case.</summary>
+internal sealed class StoredMembers
+{
+    private readonly Snapshot _read;
+    private readonly Dictionary<string, JsonElement> _values = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string>? _otherNames;
+
+    /// <param name="stored">The stored object.</param>
+    /// <param name="read">What the class has made of it.</param>
+    public StoredMembers(JsonElement stored, Snapshot read)
+    {
+        _read = read;
+        foreach (var member in stored.EnumerateObject())
+        {
+            var name = member.Name;
+            _values[name] = member.Value;
+            if (read.Members.ContainsKey(name)) continue;
+
+            _otherNames ??= new(StringComparer.OrdinalIgnoreCase);
+            _otherNames[name] = name;
+        }
+    }
+
+    /// <summary>The stored name and value of a member. If it is not stored, the value is missing.</summary>
+    public (string Name, JsonElement Value) Find(string name)
+    {
+        if (_values.TryGetValue(name, out var value)) return (name, value);
+
+        var isExact = _read.Shape is { IsClass: true, Contract.Options.PropertyNameCaseInsensitive: false };
+        return !isExact && _otherNames?.GetValueOrDefault(name) is { } other ? (other, _values[other]) : (name, default);
+    }
+
+    public Place PlaceOf(string name, Place owner)
+    {
+        var (storedName, value) = Find(name);
+        return owner.Member(storedName, value);
+    }
+
+    /// <summary>The members that the class does not know.</summary>
+    public IEnumerable<KeyValuePair<string, JsonElement>> Unknown()
+    {
+        if (_otherNames is null) return [];
+
+        var known = _read.Members.Keys.Select(name => Find(name).Name).ToHashSet(StringComparer.Ordinal);
+        return _values.Where(member => !known.Contains(member.Key));
+    }
+}

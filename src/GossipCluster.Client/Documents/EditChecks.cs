@@ -1,0 +1,88 @@
+using System.Text.Json;
+using GossipCluster.Client.Differences;
+using GossipCluster.Client.Edits;
+
+namespace GossipCluster.Client;
+
+/// <summary>Turns the checks of each attempt of one edit into guards.</summary>
+/// <remarks>
+/// A check of a whole object would fail again and again beside a busy counter in it, so later attempts check less. An assigned object is
+/// then checked member by member. If the callback has kept two different values of a member, it only copies that member.
+/// </remarks>
+internal sealed class EditChecks(EditMode mode)
+{
+    private const int DictionaryAttemptsMax = 5;
+    private const int DocumentAttemptsMax = 50;
+
+    // A longer value is checked by its hash.
+    private const int ValueBytesMax = 48;
+
+    private readonly HashSet<string> _copied = new(StringComparer.Ordinal);
+    private IReadOnlyList<Check> _previous = [];
+    private List<Check> _deciding = [];
+
+    /// <summary>The pointer for which the last attempt needed a majority; null if there was none.</summary>
+    public string? DecidingPointer => _deciding is [var first, ..] ? first.Place.Pointer : null;
+
+    public void AddTo(DocumentSteps steps, EditPlan plan, StepForm form, int attempt)
+    {
+        if (mode == EditMode.LaterWins && plan.ReplacesRoot && !plan.Root.Stored.IsMissing())
+        {
+            steps.ExpectPresent(string.Empty);
+            steps.CheckLocally();
+        }
+
+        if (mode is EditMode.LaterWins or EditMode.IfUnchanged) return;
+
+        var decides = mode == EditMode.Merge || form == StepForm.Older;
+        _deciding = [.. plan.Checks.Where(check => decides && check is { Kind: CheckKind.Deciding, Place.IsInElement: false })];
+        var checks = form == StepForm.Older ? Check.Outermost(_deciding) : Choose(plan, attempt);
+        foreach (var (place, _, _) in checks)
+        {
+            var stored = place.Stored;
+            if (stored.IsMissing()) steps.ExpectMissing(place.Pointer);
+            else if (form == StepForm.Older || stored.Text().Length <= ValueBytesMax) steps.Expect(place.Pointer, stored.ToNode());
+            else steps.ExpectHash(place.Pointer, stored.Text());
+        }
+
+        if (checks.Count > 0 && _deciding.Count == 0) steps.CheckLocally();
+    }
+
+    /// <summary>True if this document fails one of the checks for which the last attempt needed a majority.</summary>
+    public bool FailsDeciding(JsonElement document) =>
+        _deciding.Exists(check => !ValueAt(check.Place.Pointer, document).IsSame(check.Place.Stored));
+
+    private static JsonElement ValueAt(string pointer, JsonElement document) =>
+        pointer.Split('/').Skip(1).Aggregate(document, (value, name) => value.Member(EditPointer.Unescape(name)));
+
+    private List<Check> Choose(EditPlan plan, int attempt)
+    {
+        if (_previous.Count > 0) NoteCopied(plan.Checks);
+        _previous = plan.Checks;
+
+        var checks = Check.Outermost(plan.Checks.Where(check => IsUsed(check, attempt)));
+        return checks.Count <= Check.CountMax ? checks : [new Check(plan.Root, CheckKind.Value, IsForDevices: false)];
+    }
+
+    private bool IsUsed(Check check, int attempt) => check.Kind switch
+    {
+        CheckKind.Object => attempt == 1,
+        CheckKind.Unchanged => !_copied.Contains(check.Place.Pointer),
+        CheckKind.Dictionary => attempt <= DictionaryAttemptsMax,
+        CheckKind.Document => attempt <= DocumentAttemptsMax,
+        CheckKind.Present => false,
+        _ => true,
+    };
+
+    private void NoteCopied(IReadOnlyList<Check> checks)
+    {
+        var earlier = UnchangedIn(_previous).ToLookup(place => place.Pointer, place => place.Stored, StringComparer.Ordinal);
+        foreach (var place in UnchangedIn(checks))
+        {
+            if (earlier[place.Pointer].Any(value => !value.IsSame(place.Stored))) _copied.Add(place.Pointer);
+        }
+
+        static IEnumerable<Place> UnchangedIn(IEnumerable<Check> all) =>
+            all.Where(check => check.Kind == CheckKind.Unchanged && !check.Place.Stored.IsMissing()).Select(check => check.Place);
+    }
+}
