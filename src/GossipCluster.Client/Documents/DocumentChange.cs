@@ -1,67 +1,82 @@
 using System.Linq.Expressions;
+using GossipCluster.Client.Edits;
+
+#pragma warning disable RS0026 // The type of the member decides between the increments.
 
 namespace GossipCluster.Client;
 
-/// <summary>Changes to members of one document, applied together. The document and the objects above the members must exist.</summary>
+/// <summary>Changes to members of an existing document, applied together. Each acts on the value that the class reads.</summary>
 /// <remarks>
-/// <see cref="Expect"/> and the bound of <see cref="Increment"/> are guards. A change with a guard needs a majority of the key's
+/// <para>An expression can lead to or into an element, as in <c>order => order.Lines.First(line => line.Id == id).Count</c>.</para>
+/// <see cref="Expect"/> and the bound of an increment are guards. A change with a guard needs a majority of the key's
 /// primaries. If a guard fails, nothing is changed, and the write throws with <see cref="GossipClusterException.IsConditionFailed"/>.
 /// </remarks>
 /// <typeparam name="T">The class of the document.</typeparam>
-public sealed class DocumentChange<T>
+public sealed partial class DocumentChange<T>
 {
     private readonly DocumentJson _json;
-    private readonly DocumentSteps _steps = new();
+    private readonly List<ChangeStep> _steps = [];
 
     private DocumentChange(DocumentJson json) => _json = json;
 
-    /// <summary>Sets a member. Of concurrent sets, the later one wins.</summary>
+    /// <summary>Sets a member or element. Of concurrent sets, the later one wins, and an object stays whole.</summary>
     public DocumentChange<T> Set<TValue>(Expression<Func<T, TValue>> member, TValue value)
     {
         var target = DocumentMember.Of(member, _json);
-        _steps.Set(target.Pointer, target.Write(value));
-        return this;
+        return Add(new ChangeStep(EditKind.Set, target, target.Write(value)));
     }
 
-    /// <summary>Removes a member, or an entry of a dictionary. It is no error if it is missing.</summary>
+    /// <summary>Removes a member, an element, or an entry of a dictionary. It is no error if it is missing.</summary>
     public DocumentChange<T> Remove(Expression<Func<T, object?>> member)
     {
-        _steps.Remove(DocumentMember.Of(member, _json).Pointer);
-        return this;
+        // Concurrent appends can store an element of a set twice, and the class reads that as one.
+        var target = DocumentMember.Of(member, _json);
+        if (target is { Match: { } match, Parent: { } list } && !CollectionAccess.IsSet(list.Contract.Type))
+            target = list.ElementBy(new ElementMatch(match.Pattern, number: 1));
+        return Add(new ChangeStep(EditKind.Remove, target));
     }
 
     /// <summary>Adds to an integer. All concurrent increments count.</summary>
-    /// <param name="member">The integer. If it is missing, it starts at 0.</param>
+    /// <param name="member">The number. If it is not stored, it starts at the value that the class reads, or else at 0.</param>
     /// <param name="by">The amount, which may be negative.</param>
     /// <param name="atLeast">A guard: the smallest result that is allowed.</param>
-    public DocumentChange<T> Increment(Expression<Func<T, long?>> member, long by = 1, long? atLeast = null)
+    public DocumentChange<T> Increment(Expression<Func<T, long?>> member, long by = 1, long? atLeast = null) =>
+        Add(new ChangeStep(EditKind.Increment, DocumentMember.Of(member, _json)) { By = by, AtLeast = atLeast });
+
+    /// <summary>Adds to a decimal, without rounding. All concurrent increments count.</summary>
+    /// <inheritdoc cref="Increment(Expression{Func{T, long?}}, long, long?)" path="/param"/>
+    /// <exception cref="ArgumentException">The member is an integer, and the amount is not.</exception>
+    public DocumentChange<T> Increment(Expression<Func<T, decimal?>> member, decimal by = 1, decimal? atLeast = null)
     {
-        _steps.Increment(DocumentMember.Of(member, _json).Pointer, by, atLeast);
-        return this;
+        var target = DocumentMember.Of(member, _json);
+        if (target.IsInteger && !decimal.IsInteger(by))
+            throw new ArgumentException($"{target.Pointer} is an integer, so the amount cannot have a fraction.", nameof(by));
+
+        // An integer could not read the sum 3.0.
+        return Add(new ChangeStep(EditKind.Increment, target) { By = target.IsInteger ? decimal.Truncate(by) : by, AtLeast = atLeast });
     }
 
-    /// <summary>Adds an element at the end of an array, which starts empty if it is missing. All concurrent appends stay.</summary>
-    public DocumentChange<T> Append<TElement>(Expression<Func<T, IEnumerable<TElement>?>> member, TElement element)
-    {
-        var target = DocumentMember.Of(member, _json).Element()
-            ?? throw new ArgumentException($"'{member}' is not serialized as a collection.", nameof(member));
-        _steps.Append(target.Pointer, target.Write(element));
-        return this;
-    }
-
-    /// <summary>A guard: the member must be stored with this value before the change.</summary>
+    /// <summary>A guard: the class must read this value before the change.</summary>
     public DocumentChange<T> Expect<TValue>(Expression<Func<T, TValue>> member, TValue value)
     {
         var target = DocumentMember.Of(member, _json);
-        _steps.Expect(target.Pointer, target.Write(value));
-        return this;
+        return Add(new ChangeStep(EditKind.Expect, target, target.Write(value)));
     }
 
-    internal static DocumentSteps StepsOf(Action<DocumentChange<T>> change, DocumentJson json)
+    internal static TypedChange Of(Action<DocumentChange<T>> change, DocumentJson json)
     {
         ArgumentNullException.ThrowIfNull(change);
         var built = new DocumentChange<T>(json);
         change(built);
-        return built._steps.IsEmpty ? throw new ArgumentException("The change has no step.", nameof(change)) : built._steps;
+        var typed = new TypedChange([.. built._steps], json);
+        return typed.Plain(replaces: false).IsEmpty ? throw new ArgumentException("The change has no step.", nameof(change)) : typed;
+    }
+
+    internal static DocumentSteps StepsOf(Action<DocumentChange<T>> change, DocumentJson json) => Of(change, json).Plain(replaces: false);
+
+    private DocumentChange<T> Add(ChangeStep step)
+    {
+        _steps.Add(step);
+        return this;
     }
 }

@@ -77,13 +77,21 @@ internal sealed class DocumentJson
             $"Reflection is disabled for JSON. Call {nameof(DocumentType.With)} with a JsonSerializerContext that has {type.Name}.")
         : Options.GetTypeInfo(type);
 
+    public JsonTypeInfo ContractFor<T>(T document)
+    {
+        var declared = ContractOf(typeof(T));
+        var isPlain = declared is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
+        return document is not null && isPlain ? ContractOf(document.GetType()) : declared;
+    }
+
     public StoredClass ClassOf(Type type) => _classes.GetOrAdd(
         Nullable.GetUnderlyingType(type) ?? type,
         static (one, json) => new StoredClass(json.ContractOf(one), (Hierarchies)json.Options.TypeInfoResolver!),
         this);
 
     /// <summary>True if a member is stored, but never read back.</summary>
-    public bool IsComputed(JsonTypeInfo owner, JsonPropertyInfo property) => ClassOf(owner.Type).Find(property.Name) is { IsComputed: true };
+    public bool IsComputed(JsonTypeInfo owner, JsonPropertyInfo property) =>
+        ClassOf(owner.Type).Find(property.Name) is { IsComputed: true };
 
     /// <inheritdoc cref="StoredClass.Constants"/>
     public IReadOnlyDictionary<string, JsonNode?> ConstantsOf(Type type) => ClassOf(type).Constants;
@@ -167,15 +175,10 @@ internal sealed class DocumentJson
         return value.Deserialize(_reading.GetTypeInfo(type));
     }
 
-    private bool NeedsPreparing(Type type) => PreservesReferences ? ContractOf(type).Kind != JsonTypeInfoKind.None : _stored.NeedsPreparing(type);
+    private bool NeedsPreparing(Type type) =>
+        PreservesReferences ? ContractOf(type).Kind != JsonTypeInfoKind.None : _stored.NeedsPreparing(type);
 
-    private JsonNode? WithReferences(object? value, JsonTypeInfo contract) =>
-        _withReferences is null || contract.Kind == JsonTypeInfoKind.None ? null : NodeOf(value, _withReferences.GetTypeInfo(contract.Type));
-
-    private JsonTypeInfo ContractFor<T>(T document)
-    {
-        var declared = ContractOf(typeof(T));
-        var isPlain = declared is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
-        return document is not null && isPlain ? ContractOf(document.GetType()) : declared;
-    }
+    private JsonNode? WithReferences(object? value, JsonTypeInfo contract) => _withReferences is null || contract.Kind == JsonTypeInfoKind.None
+        ? null
+        : NodeOf(value, _withReferences.GetTypeInfo(contract.Type));
 }

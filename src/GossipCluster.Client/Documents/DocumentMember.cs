@@ -1,31 +1,83 @@
 using System.Globalization;
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using GossipCluster.Client.Edits;
 
 namespace GossipCluster.Client;
 
 /// <summary>What an expression such as <c>order => order.Address.Zip</c> names in a document.</summary>
 /// <param name="Pointer">Its place (RFC 6901).</param>
 /// <param name="Contract">How the serializer writes a value in that place.</param>
-internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract)
+/// <param name="Json">The serializer.</param>
+internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, DocumentJson Json)
 {
-    private static readonly ConditionalWeakTable<JsonPropertyInfo, JsonTypeInfo> PropertyContracts = [];
+    /// <summary>Null for the document.</summary>
+    public DocumentMember? Parent { get; private init; }
+
+    /// <summary>The name of a member or entry, as the class writes it.</summary>
+    public string? Name { get; private init; }
+
+    /// <summary>Only for a property or field.</summary>
+    public StoredMember? Stored { get; private init; }
+
+    /// <summary>Only for an element.</summary>
+    public ElementMatch? Match { get; private init; }
+
+    /// <summary>True for an entry of a dictionary whose key has only one spelling.</summary>
+    public bool IsExactEntry => Name is not null && Stored is null && Parent!.Stored?.Comparer is var comparer
+        && (comparer is null || ReferenceEquals(comparer, StringComparer.Ordinal));
+
+    public bool IsInteger =>
+        Type.GetTypeCode(Nullable.GetUnderlyingType(Contract.Type) ?? Contract.Type) is >= TypeCode.SByte and <= TypeCode.UInt64;
 
     /// <exception cref="ArgumentException">The expression names nothing that is stored.</exception>
     public static DocumentMember Of(LambdaExpression member, DocumentJson json)
     {
         ArgumentNullException.ThrowIfNull(member);
-        return Find(member.Body, json) is { Pointer.Length: > 0 } found ? found : throw new ArgumentException(
+        var document = new DocumentMember(string.Empty, json.ContractOf(member.Parameters[0].Type), json);
+        return document.Find(member.Body, member.Parameters[0]) is { Pointer.Length: > 0 } found ? found : throw new ArgumentException(
             $"'{member}' names no member of the document. Use properties, fields and keys of dictionaries that are serialized. "
-            + "Elements of arrays, and the parts of a value that a converter writes, cannot be named.", nameof(member));
+            + "Name an element like First(line => line.Id == id), and not by its position. "
+            + "The parts of a value that a converter writes cannot be named.", nameof(member));
     }
 
     public static string PointerTo(string parent, string name) =>
         $"{parent}/{name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal)}";
+
+    /// <summary>Evaluates a part of an expression that does not depend on the document.</summary>
+    public static object? ValueOf(Expression value) =>
+        Expression.Lambda<Func<object?>>(Expression.Convert(value, typeof(object))).Compile(preferInterpretation: true)();
+
+    /// <summary>What an expression names, if this member is its parameter <paramref name="self"/>; null if that is not stored.</summary>
+    public DocumentMember? Find(Expression? expression, ParameterExpression self) => expression switch
+    {
+        ParameterExpression parameter when parameter == self => this,
+        UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked or ExpressionType.TypeAs } cast =>
+            Find(cast.Operand, self),
+        MemberExpression { Member.Name: "Value", Expression: { } owner } when Nullable.GetUnderlyingType(owner.Type) is not null =>
+            Find(owner, self),
+        MemberExpression { Expression: { } owner } access => Find(owner, self)?.Property(owner.Type, access.Member.Name),
+        MethodCallExpression { Method.Name: "get_Item", Arguments: [var key] } call => Find(call.Object, self)?.Entry(key),
+        MethodCallExpression { Method.Name: "First" or "FirstOrDefault" or "Single" or "SingleOrDefault" or "Find" } call
+            when call.Arguments is [.., LambdaExpression condition] =>
+            Find(call.Object ?? call.Arguments[0], self)?.ElementWhere(condition),
+        _ => null,
+    };
+
+    /// <summary>True if the class reads this member or entry from a stored name.</summary>
+    public bool Reads(string name) => Stored is null ? Parent!.AreSameKeys(Name!, name) : Stored.Owner.Find(name) == Stored;
+
+    /// <summary>True if this set or dictionary has a comparer that takes two strings for the same.</summary>
+    public bool AreSameKeys(string one, string other) => Stored?.Comparer is IEqualityComparer<string> keys && keys.Equals(one, other);
+
+    public DocumentMember? ElementWhere(LambdaExpression condition) =>
+        Element() is { } element ? ElementBy(new ElementCondition(condition, element.Contract, Json).ToMatch()) : null;
+
+    public DocumentMember ElementBy(ElementMatch match) =>
+        new(match.PointerIn(Pointer), Element()!.Contract, Json) { Parent = this, Match = match };
 
     /// <summary>The same place with the contract of one element; null if it has no array.</summary>
     public DocumentMember? Element() =>
@@ -36,7 +88,7 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract)
     public JsonNode? Write(object? value)
     {
         if (value is null) return null;
-        if (Contract.Type.IsInstanceOfType(value)) return DocumentJson.NodeOf(value, Contract);
+        if (Contract.Type.IsInstanceOfType(value)) return Json.Write(value, Contract, Pointer);
 
         // 10 is a fine bound for a decimal. But 9.5 must not become the integer 10.
         var type = Nullable.GetUnderlyingType(Contract.Type) ?? Contract.Type;
@@ -48,49 +100,24 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract)
 
     private static bool IsNumber(Type type) => !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal;
 
-    private static DocumentMember? Find(Expression? expression, DocumentJson json) => expression switch
-    {
-        ParameterExpression document => new DocumentMember(string.Empty, json.ContractOf(document.Type)),
-        UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked or ExpressionType.TypeAs } cast =>
-            Find(cast.Operand, json),
-        MemberExpression { Member.Name: "Value", Expression: { } owner } when Nullable.GetUnderlyingType(owner.Type) is not null =>
-            Find(owner, json),
-        MemberExpression { Expression: { } owner } access => Find(owner, json)?.Property(owner.Type, access.Member.Name, json),
-        MethodCallExpression { Method.Name: "get_Item", Arguments: [var key] } call => Find(call.Object, json)?.Entry(key),
-        _ => null,
-    };
-
-    /// <summary>Attributes of a property are no part of the contract of its type, so they get options of their own.</summary>
-    private static JsonTypeInfo ContractOf(JsonPropertyInfo property, JsonTypeInfo owner)
-    {
-        var numbers = property.NumberHandling ?? owner.NumberHandling;
-        if (property.CustomConverter is null && numbers is null) return owner.Options.GetTypeInfo(property.PropertyType);
-
-        var options = new JsonSerializerOptions(owner.Options) { NumberHandling = numbers ?? owner.Options.NumberHandling };
-        if (property.CustomConverter is { } converter) options.Converters.Insert(0, converter);
-        options.MakeReadOnly();
-        return options.GetTypeInfo(property.PropertyType);
-    }
-
-    private DocumentMember? Property(Type type, string name, DocumentJson json)
+    private DocumentMember? Property(Type type, string name)
     {
         if (Contract.Kind != JsonTypeInfoKind.Object) return null;
 
         // The type differs after a cast to a derived class, and inside a nullable struct.
-        var owner = json.ContractOf(type.IsAssignableFrom(Contract.Type) ? Contract.Type : type);
-        var property = owner.Properties.FirstOrDefault(one => (one.AttributeProvider as MemberInfo)?.Name == name);
-        if (property is not { Get: not null, IsExtensionData: false }) return null;
-        return new DocumentMember(PointerTo(Pointer, property.Name), PropertyContracts.GetOrAdd(property, ContractOf, owner));
+        var owner = Json.ClassOf(type.IsAssignableFrom(Contract.Type) ? Contract.Type : type);
+        var member = Array.Find(owner.Members, one => (one.Property.AttributeProvider as MemberInfo)?.Name == name);
+        return member is null ? null : Child(member.Name, member.Contract) with { Stored = member };
     }
 
     private DocumentMember? Entry(Expression key)
     {
-        if (Contract.Kind != JsonTypeInfoKind.Dictionary) return null;
-
-        var evaluate = Expression.Lambda<Func<object?>>(Expression.Convert(key, typeof(object))).Compile(preferInterpretation: true);
-        if (evaluate() is not { } value || NameOfKey(value) is not { } name) return null;
-        return new DocumentMember(PointerTo(Pointer, name), Contract.Options.GetTypeInfo(Contract.ElementType!));
+        if (Contract.Kind != JsonTypeInfoKind.Dictionary || ValueOf(key) is not { } value || NameOfKey(value) is not { } name) return null;
+        return Child(name, Contract.Options.GetTypeInfo(Contract.ElementType!));
     }
+
+    private DocumentMember Child(string name, JsonTypeInfo contract) =>
+        new(PointerTo(Pointer, name), contract, Json) { Parent = this, Name = name };
 
     private string? NameOfKey(object key)
     {

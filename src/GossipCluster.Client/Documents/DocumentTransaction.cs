@@ -7,7 +7,7 @@ public sealed class DocumentTransaction
     private readonly IGossipCluster _client;
     private readonly DataKey _bucket;
     private readonly DocumentJson _json;
-    private readonly List<AtomicItem> _items = [];
+    private readonly List<(AtomicItem, TypedChange?)> _items = [];
 
     internal DocumentTransaction(IGossipCluster client, DataKey bucket, DocumentJson json)
     {
@@ -21,12 +21,14 @@ public sealed class DocumentTransaction
         Add(new AtomicItem(key, DocumentOperation.Put(_json.Write(document))) { IfAbsent = true, TimeToLive = timeToLive });
 
     /// <summary>Stores a whole document, in place of any that exists.</summary>
+    /// <remarks>To keep members that the class does not know, use <c>RunTransactionAsync</c>.</remarks>
     public DocumentTransaction Put<T>(string key, T document, string? ifMatch = null, TimeSpan? timeToLive = null) =>
         Add(new AtomicItem(key, DocumentOperation.Put(_json.Write(document))) { IfMatch = ifMatch, TimeToLive = timeToLive });
 
     /// <summary>Changes members of a document. Its guards, and that the document exists, are conditions of the transaction.</summary>
+    /// <remarks>To update stored computed members too, use <c>RunTransactionAsync</c>.</remarks>
     public DocumentTransaction Update<T>(string key, Action<DocumentChange<T>> change, string? ifMatch = null) =>
-        Add(new AtomicItem(key, DocumentOperation.Edit(DocumentChange<T>.StepsOf(change, _json))) { IfMatch = ifMatch ?? "*" });
+        Add(new AtomicItem(key) { IfMatch = ifMatch ?? "*" }, DocumentChange<T>.Of(change, _json));
 
     /// <summary>Deletes a document. Without <paramref name="ifMatch"/>, it is no error if there is none.</summary>
     public DocumentTransaction Delete(string key, string? ifMatch = null) => Add(new AtomicItem(key) { Deletes = true, IfMatch = ifMatch });
@@ -44,7 +46,7 @@ public sealed class DocumentTransaction
     /// <exception cref="GossipClusterException">A condition or guard has failed, a write was refused, or there was no answer.</exception>
     public Task CommitAsync(Guid? idempotencyKey = null, CancellationToken cancel = default) => _items.Count == 0
         ? Task.CompletedTask
-        : _client.AtomicBatchAsync(_bucket.BucketType, _bucket.Bucket, [.. _items], idempotencyKey, cancel);
+        : new TypedBatch(_client, _bucket, [.. _items], idempotencyKey).RunAsync(cancel);
 
     /// <summary>Like <see cref="CommitAsync"/>, but returns false if a condition or guard has failed. Nothing was changed then.</summary>
     public async Task<bool> TryCommitAsync(Guid? idempotencyKey = null, CancellationToken cancel = default)
@@ -60,9 +62,9 @@ public sealed class DocumentTransaction
         }
     }
 
-    private DocumentTransaction Add(AtomicItem item)
+    private DocumentTransaction Add(AtomicItem item, TypedChange? change = null)
     {
-        _items.Add(item);
+        _items.Add((item, change));
         return this;
     }
 }

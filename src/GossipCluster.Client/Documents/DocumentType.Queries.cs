@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using GossipCluster.Client.Edits;
 
 #pragma warning disable RS0026 // The type argument decides between these methods and those of the base class.
 
@@ -13,7 +14,7 @@ public sealed partial class DocumentType
 
     /// <summary>Indexes a member in all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>
     public Task AddIndexAsync<T>(Expression<Func<T, object?>> member, CancellationToken cancel = default) =>
-        _client.AddIndexesAsync(_name, [PointerOf(member)], cancel);
+        _client.AddIndexesAsync(_name, [Indexed(member).Pointer], cancel);
 
     /// <summary>Finds documents by an indexed member, in the order of its values. It fetches one page after another.</summary>
     /// <remarks>In a split, it returns only what its side has. To get an exception instead, set <see cref="IndexQuery.PR"/>.</remarks>
@@ -39,9 +40,17 @@ public sealed partial class DocumentType
     public Task<QueryPage<T>> QueryKeysPageAsync<T>(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
         PagesOf<T>(bucket, IndexQuery.KeyIndex, query).FullPageAsync(cancel);
 
+    private DocumentMember Indexed(LambdaExpression member)
+    {
+        var found = DocumentMember.Of(member, _json);
+        return ElementMatch.IsIn(found.Pointer)
+            ? throw new ArgumentException($"'{member}' names an element. An index can have only the whole collection.", nameof(member))
+            : found;
+    }
+
     private QueryPages<T> PagesOf<T>(string bucket, Expression<Func<T, object?>> member, IndexQuery? query)
     {
-        var indexed = DocumentMember.Of(member, _json);
+        var indexed = Indexed(member);
         var entry = indexed.Element() ?? indexed;
         return PagesOf<T>(bucket, indexed.Pointer, query?.WithValues(entry.Write));
     }

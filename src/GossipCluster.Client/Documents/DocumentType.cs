@@ -47,9 +47,17 @@ public sealed partial class DocumentType : BucketType<JsonElement>
 
     /// <summary>Stores a whole document, and removes all other members. If the key is null, the node generates one.</summary>
     /// <exception cref="ArgumentException">The value is not serialized as a JSON object.</exception>
+    /// <exception cref="NotSupportedException">A member would not be read back. The message has the cure.</exception>
     public Task<Written<T>> PutAsync<T>(
-        string bucket, string? key, T document, WriteOptions? options = null, CancellationToken cancel = default) =>
-        WriteAsAsync<T>(bucket, key, DocumentOperation.Put(_json.Write(document)), options, cancel);
+        string bucket, string? key, T document, WriteOptions? options = null, CancellationToken cancel = default)
+    {
+        var members = _json.Write(document);
+        var isOneOfSeveral = _json.DiscriminatorOf(_json.ContractFor(document).Type) is not null;
+        var writing = isOneOfSeveral && key is not null
+            ? WholeObjects.PutAsync(_client, new DataKey(_name, bucket, key), members, options ?? WriteOptions.None, cancel)
+            : WriteAsync(bucket, key, DocumentOperation.Put(members), options, cancel);
+        return ParseAsync<T>(bucket, writing);
+    }
 
     /// <summary>Deletes a document. Returns false if there was none.</summary>
     public Task<bool> DeleteAsync(string bucket, string key, WriteOptions? options = null, CancellationToken cancel = default) =>
@@ -57,15 +65,25 @@ public sealed partial class DocumentType : BucketType<JsonElement>
             ? _client.DeleteAsync(new DataKey(_name, bucket, key), context: null, cancel)
             : _client.DeleteWithAsync(new DataKey(_name, bucket, key), options, cancel);
 
-    /// <summary>Changes members in one write, without reading the document.</summary>
+    /// <summary>Changes members in one write. It reads the document only if that is not stored as the class writes it.</summary>
     /// <exception cref="GossipClusterException">The document does not exist (404), or a guard or the request has failed.</exception>
     public Task<Written<T>> UpdateAsync<T>(
-        string bucket, string key, Action<DocumentChange<T>> change, WriteOptions? options = null, CancellationToken cancel = default) =>
-        WriteAsAsync<T>(bucket, key, DocumentOperation.Edit(DocumentChange<T>.StepsOf(change, _json)), options, cancel);
+        string bucket, string key, Action<DocumentChange<T>> change, WriteOptions? options = null, CancellationToken cancel = default)
+    {
+        var typed = DocumentChange<T>.Of(change, _json);
+        var update = new TypedUpdate(_client, new DataKey(_name, bucket, key), typed, options ?? WriteOptions.None);
+        return ParseAsync<T>(bucket, update.RunAsync(cancel));
+    }
 
     /// <summary>Adds to an integer of an existing document. All concurrent increments count.</summary>
     public Task<Written<T>> IncrementAsync<T>(
         string bucket, string key, Expression<Func<T, long?>> member, long by = 1, WriteOptions? options = null,
+        CancellationToken cancel = default) =>
+        UpdateAsync<T>(bucket, key, change => change.Increment(member, by), options, cancel);
+
+    /// <summary>Adds to a decimal of an existing document, without rounding. All concurrent increments count.</summary>
+    public Task<Written<T>> IncrementAsync<T>(
+        string bucket, string key, Expression<Func<T, decimal?>> member, decimal by = 1, WriteOptions? options = null,
         CancellationToken cancel = default) =>
         UpdateAsync<T>(bucket, key, change => change.Increment(member, by), options, cancel);
 
@@ -85,10 +103,9 @@ public sealed partial class DocumentType : BucketType<JsonElement>
 
     private T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
 
-    private async Task<Written<T>> WriteAsAsync<T>(
-        string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)
+    private async Task<Written<T>> ParseAsync<T>(string bucket, Task<Written<JsonElement>> writing)
     {
-        var written = await WriteAsync(bucket, key, operation, options, cancel);
+        var written = await writing;
         var value = written.Value.ValueKind == JsonValueKind.Object ? Parse<T>(written.Value, bucket, written.Key) : default;
         return new Written<T>(written.Key, value, written.Context, written.Copies)
         {

@@ -129,7 +129,8 @@ public sealed partial class DocumentTypeTests
     [Fact]
     public async Task A_transaction_is_one_request()
     {
-        await using var server = new ScriptedServer(GuardFailed);
+        const string soldOut = """{"title":"guard-failed","detail":"'/counts/tea' would be -1, but must be at least 0."}""";
+        await using var server = new ScriptedServer(ScriptedServer.Answer("412 No", soldOut, Problem.MediaType));
         using var client = new GossipClusterClient(server.Url);
 
         var isDone = await client.Documents.With(Generated.Default).Transaction("b")
@@ -138,7 +139,8 @@ public sealed partial class DocumentTypeTests
             .TryCommitAsync(cancel: Cancel);
 
         Assert.False(isDone);
-        const string operation = """{"increment":{"/counts/tea":{"by":-2,"at_least":0}},"remove":["/day"]}""";
+        const string operation =
+            """{"increment":{"/counts/tea":{"by":-2,"at_least":0}},"remove":["/day"],"expect_present":["/counts","/day"]}""";
         Assert.Contains(operation, Assert.Single(server.Requests), StringComparison.Ordinal);
     }
 

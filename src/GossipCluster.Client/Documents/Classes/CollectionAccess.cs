@@ -12,7 +12,9 @@ namespace GossipCluster.Client;
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = ClassReflection.MayBeTrimmed)]
 internal static class CollectionAccess
 {
-    private static readonly Type?[] Stacks = [typeof(Stack<>), typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>)];
+    private static readonly Type?[] Stacks =
+        [typeof(Stack<>), typeof(ConcurrentStack<>), typeof(ImmutableStack<>), typeof(IImmutableStack<>)];
+
     private static readonly Type?[] Sets = [typeof(ISet<>), typeof(IReadOnlySet<>), typeof(IImmutableSet<>)];
     private static readonly string[] AddingNames = ["Enqueue", "Push", "Add"];
 
@@ -23,7 +25,8 @@ internal static class CollectionAccess
     public static bool CanHaveComparer(JsonTypeInfo contract) =>
         contract.Kind == JsonTypeInfoKind.Dictionary || (contract.Kind == JsonTypeInfoKind.Enumerable && IsSet(contract.Type));
 
-    public static bool HaveSameItems(Type one, Type other) => InterfaceOf(one, typeof(IEnumerable<>)) == InterfaceOf(other, typeof(IEnumerable<>));
+    public static bool HaveSameItems(Type one, Type other) =>
+        InterfaceOf(one, typeof(IEnumerable<>)) == InterfaceOf(other, typeof(IEnumerable<>));
 
     /// <summary>True if users of this declared type can change the collection.</summary>
     public static bool IsMutable(Type type) => type.IsInterface
@@ -80,7 +83,8 @@ internal static class CollectionAccess
                 return Refill(collection, items, map, map.GetMethod("SetItem"));
             case not (IList or IDictionary) when IsMutable(type) && items.TrueForAll(item => item.Length == 1):
                 var owner = InterfaceOf(type, typeof(ICollection<>)) ?? type;
-                return Refill(collection, items, owner, AddingNames.Select(name => owner.GetMethod(name)).FirstOrDefault(add => add is not null));
+                var add = AddingNames.Select(name => owner.GetMethod(name)).FirstOrDefault(found => found is not null);
+                return Refill(collection, items, owner, add);
             default:
                 return null;
         }

@@ -29,7 +29,8 @@ internal sealed class CollectionReader(JsonSerializerOptions writing) : JsonConv
         [typeof(FrozenDictionary<,>)] = typeof(Dictionary<,>),
     };
 
-    public override bool CanConvert(Type typeToConvert) => ClassReflection.DefinitionOf(typeToConvert) is { } open && MutableForms.ContainsKey(open);
+    public override bool CanConvert(Type typeToConvert) =>
+        ClassReflection.DefinitionOf(typeToConvert) is { } open && MutableForms.ContainsKey(open);
 
     public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
         new Converter(writing.GetTypeInfo(typeToConvert));
@@ -62,7 +63,9 @@ internal sealed class CollectionReader(JsonSerializerOptions writing) : JsonConv
     {
         try
         {
-            var empty = type.IsArray ? Array.CreateInstanceFromArrayType(type, items.Count) : Activator.CreateInstance(MutableFormOf(type))!;
+            var empty = type.IsArray
+                ? Array.CreateInstanceFromArrayType(type, items.Count)
+                : Activator.CreateInstance(MutableFormOf(type))!;
             var filled = CollectionAccess.Refill(empty, items) ?? throw new MissingMethodException(type.Name, "Add");
             if (type.IsInstanceOfType(filled)) return filled;
             return type.IsAbstract ? Freeze(filled) : Activator.CreateInstance(type, filled)!;

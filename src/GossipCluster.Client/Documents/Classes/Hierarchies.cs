@@ -24,7 +24,7 @@ internal sealed class Hierarchies(IJsonTypeInfoResolver given) : IJsonTypeInfoRe
         from list in ListsAbove(type, options)
         from derived in list.DerivedTypes
         where derived.DerivedType == type && derived.TypeDiscriminator is not null
-        select KeyValuePair.Create(list.TypeDiscriminatorPropertyName, NodeOf(derived.TypeDiscriminator!));
+        select KeyValuePair.Create(list.TypeDiscriminatorPropertyName, (JsonNode)NodeOf(derived.TypeDiscriminator!));
 
     /// <summary>The contract of the class that a stored object is read as.</summary>
     public static JsonTypeInfo ContractFor(JsonObject stored, JsonTypeInfo declared)
@@ -39,7 +39,7 @@ internal sealed class Hierarchies(IJsonTypeInfoResolver given) : IJsonTypeInfoRe
         return type is null ? declared : declared.Options.GetTypeInfo(type);
     }
 
-    private static JsonNode NodeOf(object discriminator) =>
+    private static JsonValue NodeOf(object discriminator) =>
         discriminator is int number ? JsonValue.Create(number) : JsonValue.Create((string)discriminator);
 
     /// <summary>Without a discriminator, a subclass would be read as its base.</summary>
@@ -51,8 +51,8 @@ internal sealed class Hierarchies(IJsonTypeInfoResolver given) : IJsonTypeInfoRe
             var derived = types[i].DerivedType;
             if (types[i].TypeDiscriminator is not null || derived == type) continue;
 
-            var isAmbiguous = types.Count(other => derived.Name.Equals(other.TypeDiscriminator) || other.DerivedType.Name == derived.Name) > 1;
-            types[i] = new JsonDerivedType(derived, isAmbiguous ? derived.ToString() : derived.Name);
+            var namesakes = types.Count(other => derived.Name.Equals(other.TypeDiscriminator) || other.DerivedType.Name == derived.Name);
+            types[i] = new JsonDerivedType(derived, namesakes > 1 ? derived.ToString() : derived.Name);
         }
     }
 

@@ -12,6 +12,8 @@ internal sealed class MemberReader(StoredMember member, JsonSerializerOptions re
 
     private bool HasSetter => member.Access is MemberAccess.Serializer or MemberAccess.Setter;
 
+    private MethodInfo OwnSetter => ((PropertyInfo)member.Property.AttributeProvider!).SetMethod!;
+
     private JsonTypeInfo Contract => field ??= PropertyContract.In(reading, member.Property, member.Owner.Contract);
 
     public void Read(object owner, JsonElement stored)
@@ -30,7 +32,7 @@ internal sealed class MemberReader(StoredMember member, JsonSerializerOptions re
     public void Assign(object owner, object? value)
     {
         if (member.Field is { } target) target.SetValue(owner, value);
-        else if (member.Access == MemberAccess.Setter) ClassReflection.Call(((PropertyInfo)member.Property.AttributeProvider!).SetMethod!, owner, value);
+        else if (member.Access == MemberAccess.Setter) ClassReflection.Call(OwnSetter, owner, value);
         else if (member.Property.Set is { } setter) setter(owner, value);
         else throw new NotSupportedException($"{member} cannot be filled. Give it a setter, which can be private.");
     }
@@ -38,7 +40,8 @@ internal sealed class MemberReader(StoredMember member, JsonSerializerOptions re
     private void ReadValue(object owner, JsonElement stored)
     {
         var initial = member.Holder(owner);
-        if (IsAlias(owner, initial) || (initial is not null && stored.ValueKind == JsonValueKind.Null && !member.Property.IsGetNullable)) return;
+        if (IsAlias(owner, initial)) return;
+        if (initial is not null && stored.ValueKind == JsonValueKind.Null && !member.Property.IsGetNullable) return;
 
         try
         {

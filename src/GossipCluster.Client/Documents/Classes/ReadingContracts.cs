@@ -19,7 +19,8 @@ internal sealed class ReadingContracts(DocumentJson json) : IJsonTypeInfoResolve
         if (stored.BetterConstructor is { } constructor) contract.CreateObject = () => constructor.Invoke(parameters: null);
         for (var i = 0; i < properties.Count; i++)
         {
-            if (properties[i].Get is null || stored.Find(properties[i].Name) is not { IsComputed: false, IsParameter: false } member) continue;
+            if (properties[i].Get is null) continue;
+            if (stored.Find(properties[i].Name) is not { IsComputed: false, IsParameter: false } member) continue;
 
             var reader = new MemberReader(member, options);
             if (reader.NeedsJson) properties[i] = TakingJson(properties[i], reader);

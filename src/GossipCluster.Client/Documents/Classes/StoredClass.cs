@@ -58,7 +58,8 @@ internal sealed class StoredClass
         }
 
         if (Contract.CreateObject is not null || BetterConstructor is not null) return null;
-        if (Contract.ConstructorAttributeProvider is not ConstructorInfo chosen) return $"Mark a constructor of {name} with [JsonConstructor].";
+        if (Contract.ConstructorAttributeProvider is not ConstructorInfo chosen)
+            return $"Mark a constructor of {name} with [JsonConstructor].";
         return UnboundParameterOf(chosen) is { } parameter
             ? $"No member of {name} has the name and type of the parameter '{parameter.Name}'. Add a constructor without parameters."
             : null;

@@ -29,11 +29,14 @@ internal enum MemberAccess
 /// <summary>A property or field that is stored.</summary>
 internal sealed class StoredMember
 {
+    private readonly Lazy<object?> _comparer;
+
     public StoredMember(StoredClass owner, JsonPropertyInfo property)
     {
         Owner = owner;
         Property = property;
         Contract = PropertyContract.Of(property, owner.Contract);
+        _comparer = new Lazy<object?>(FindComparer);
         (Access, Field) = FindAccess();
         if (Field is { IsInitOnly: true } && IsImmutable(Field.FieldType) && owner.Samples.FollowsFromArguments(property))
             Access = MemberAccess.Derived;
@@ -60,9 +63,7 @@ internal sealed class StoredMember
     public bool IsParameter => Property.AssociatedParameter is not null && Owner.BetterConstructor is null;
 
     /// <summary>The comparer that the initializer gives to a set or dictionary; null for the default one.</summary>
-    public object? Comparer => CollectionAccess.CanHaveComparer(Contract) && Owner.Samples.TryGetInitial(Holder, out var initial)
-        ? CollectionAccess.OwnComparerOf(initial)
-        : null;
+    public object? Comparer => _comparer.Value;
 
     /// <summary>True if the application has told the serializer to fill the existing value.</summary>
     public bool IsPopulated => JsonObjectCreationHandling.Populate == (Property.ObjectCreationHandling
@@ -96,9 +97,13 @@ internal sealed class StoredMember
         return (canFill ? MemberAccess.Field : MemberAccess.Computed, null);
     }
 
+    private object? FindComparer() => CollectionAccess.CanHaveComparer(Contract) && Owner.Samples.TryGetInitial(Holder, out var initial)
+        ? CollectionAccess.OwnComparerOf(initial)
+        : null;
+
     private bool IsViewOf(FieldInfo candidate)
     {
-        var fits = candidate.FieldType == Contract.Type || (IsCollection && CollectionAccess.HaveSameItems(candidate.FieldType, Contract.Type));
+        var fits = IsCollection ? CollectionAccess.HaveSameItems(candidate.FieldType, Contract.Type) : candidate.FieldType == Contract.Type;
         return fits && !Owner.Contract.Properties.Any(other => MayWrite(other, candidate));
     }
 

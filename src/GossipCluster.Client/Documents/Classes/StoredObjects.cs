@@ -105,7 +105,8 @@ internal sealed class StoredObjects(DocumentJson json)
             (JsonArray elements, JsonTypeInfoKind.Enumerable) => elements.SelectMany(item => PartsOf(item, element)),
             (JsonObject wrapper, JsonTypeInfoKind.Enumerable) => PartsOf(wrapper[StoredReferences.Values], contract),
             (JsonObject entries, JsonTypeInfoKind.Dictionary) => entries.SelectMany(entry => PartsOf(entry.Value, element)),
-            (JsonObject members, JsonTypeInfoKind.Object) => PartsIn(members, json.ClassOf(Hierarchies.ContractFor(members, contract).Type)),
+            (JsonObject members, JsonTypeInfoKind.Object) =>
+                PartsIn(members, json.ClassOf(Hierarchies.ContractFor(members, contract).Type)),
             _ => [],
         };
         return inner.Prepend((node, contract));

@@ -88,7 +88,8 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
 
         var added = ClassReflection.PublicMembersOf(actual).Where(member => !member.DeclaringType!.IsAssignableFrom(type));
         var known = declared.Contract.Properties.Select(property => (property.AttributeProvider as MemberInfo)?.Name);
-        var dropped = added.FirstOrDefault(member => member is PropertyInfo or FieldInfo && !known.Contains(member.Name, StringComparer.Ordinal));
+        var dropped = added.Where(member => member is PropertyInfo or FieldInfo)
+            .FirstOrDefault(member => !known.Contains(member.Name, StringComparer.Ordinal));
         var isKept = type.IsAbstract ? dropped is null && declared.Members.Length > 0 : !added.Any();
         if (isKept && ClassReflection.IsComplete) return;
 
@@ -118,5 +119,6 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         }
     }
 
-    private string PlaceOf(JsonNode written) => root + StoredObjects.PointerOf(written) is { Length: > 0 } pointer ? $"'{pointer}'" : "the top";
+    private string PlaceOf(JsonNode written) =>
+        root + StoredObjects.PointerOf(written) is { Length: > 0 } pointer ? $"'{pointer}'" : "the top";
 }

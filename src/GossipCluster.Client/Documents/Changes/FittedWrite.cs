@@ -1,0 +1,104 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace GossipCluster.Client;
+
+/// <summary>Sends changes without a read. If a document may disagree with its class, it reads that and fits the steps.</summary>
+/// <param name="client">The cluster.</param>
+/// <param name="idempotencyKey">The application's own key, with which it may repeat the write.</param>
+internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempotencyKey)
+{
+    private const int FitsMax = 10;
+    private const string IdReused = "idempotency-key-reused";
+
+    private GossipClusterException? _unknownOutcome;
+
+    protected IGossipCluster Client => client;
+
+    protected bool IsRepeatable => idempotencyKey is not null;
+
+    /// <summary>After an unknown outcome, all attempts have the same key. So at most one takes effect.</summary>
+    protected Guid? Id => idempotencyKey ?? _unknownOutcome?.IdempotencyKey;
+
+    protected abstract bool NeedsRead { get; }
+
+    public async Task<TResult> RunAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await OlderNodes.SendAsync(client, form => SendAsync(form, cancel));
+        }
+        catch (GossipClusterException failed) when (_unknownOutcome is not null && !failed.MayHaveBeenApplied)
+        {
+            throw _unknownOutcome.Saying($"An attempt of the write may have been applied. A later one has failed: {failed.Sentence}");
+        }
+    }
+
+    protected abstract Task<TResult> SendOptimisticAsync(CancellationToken cancel);
+
+    protected abstract Task<IReadOnlyList<FittedChange>> FitAsync(StepForm form, CancellationToken cancel);
+
+    protected abstract Task<TResult> SendFittedAsync(IReadOnlyList<FittedChange> changes, CancellationToken cancel);
+
+    /// <summary>Null if the document is missing, or the application may only write. Its steps then stay plain.</summary>
+    protected async Task<JsonObject?> ReadAsync(DataKey key, ReadOptions options, CancellationToken cancel)
+    {
+        try
+        {
+            var read = await client.ReadJsonAsync(key, options, cancel);
+            return read.Value.ValueKind == JsonValueKind.Object ? JsonObject.Create(read.Value) : null;
+        }
+        catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.Forbidden)
+        {
+            return null;
+        }
+        catch (GossipClusterException tooFew) when (tooFew.Failure == Failure.Unavailable && !options.Decides && options.R != Quorum.One)
+        {
+            // The read must not need more nodes than the write.
+            return await ReadAsync(key, options with { R = Quorum.One, PR = Quorum.One }, cancel);
+        }
+    }
+
+    private async Task<TResult> SendAsync(StepForm form, CancellationToken cancel)
+    {
+        try
+        {
+            if (form == StepForm.Current && !NeedsRead) return await SendOptimisticAsync(cancel);
+        }
+        catch (GossipClusterException failed) when (MayContinue(failed))
+        {
+            if (failed.MayHaveBeenApplied) _unknownOutcome = failed;
+        }
+
+        var changes = await FitAsync(form, cancel);
+        for (var fits = 1; ; fits++)
+        {
+            try
+            {
+                return await SendFittedAsync(changes, cancel);
+            }
+            catch (GossipClusterException failed) when (
+                MayContinue(failed) && !failed.MayHaveBeenApplied && fits < FitsMax && changes.Any(change => change.RestsOnValues))
+            {
+                var sent = changes;
+                changes = await FitAsync(form, cancel);
+                if (sent.Zip(changes, AreSame).All(isSame => isSame)) throw;
+            }
+        }
+    }
+
+    /// <summary>True if other steps could succeed. Nothing was written by the attempt that got this answer.</summary>
+    /// <remarks>A node checks the bound of an increment last, so a sold-out stock needs no second look.</remarks>
+    private static bool MayFitBetter(GossipClusterException failed) => failed.Title switch
+    {
+        Problem.GuardFailed => !failed.Sentence.Contains(", but must be at least ", StringComparison.Ordinal),
+        var title => title is Problem.LocalGuardFailed or Problem.DocumentMismatch or IdReused,
+    };
+
+    private static bool AreSame(FittedChange one, FittedChange other) =>
+        JsonNode.DeepEquals(one.Steps.Json, other.Steps.Json) && JsonNode.DeepEquals(one.Repair?.Json, other.Repair?.Json);
+
+    private static bool MayContinue(GossipClusterException failed) =>
+        MayFitBetter(failed) && (!failed.MayHaveBeenApplied || failed.IdempotencyKey is not null);
+}

@@ -1,0 +1,94 @@
+namespace GossipCluster.Client.Tests.Documents;
+
+public sealed class DocumentChangeTests
+{
+    private const string Fitted = """{"increment":{"/stock":-1},"default":{"/stock":10}}""";
+
+    private static readonly string Done = ScriptedServer.Answer("204 No Content", "");
+    private static readonly string Empty = ScriptedServer.Answer("200 OK", """{"value":{}}""");
+    private static readonly string Missing = Refusal(412, "local-guard-failed");
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_change_is_usually_one_request_that_needs_no_majority() => Assert.EndsWith(
+        """{"increment":{"/stock":-1},"expect_present":["/stock"],"local":true}""",
+        Assert.Single(await RequestsOfAsync(SellAsync, Done)),
+        StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(412, "local-guard-failed")]
+    [InlineData(400, "bad-operation")]
+    [InlineData(409, "older-nodes")]
+    public async Task A_fitted_change_needs_neither_a_majority_nor_new_nodes(int status, string title)
+    {
+        var requests = await RequestsOfAsync(SellAsync, Refusal(status, title), Empty, Done);
+
+        Assert.EndsWith(Fitted, requests[2], StringComparison.Ordinal);
+        Assert.DoesNotContain("decide", string.Concat(requests), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task After_a_lost_answer_the_fitted_change_has_the_same_key()
+    {
+        var requests = await RequestsOfAsync(SellAsync, "", Missing, Empty, Done);
+
+        Assert.EndsWith(Fitted, requests[3], StringComparison.Ordinal);
+        Assert.Equal(KeyOf(requests[0]), KeyOf(requests[3]));
+
+        static string KeyOf(string request) => request.Split('\n').Single(line => line.StartsWith("Idempotency", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_change_needs_no_permission_to_read() =>
+        Assert.Equal(3, (await RequestsOfAsync(SellAsync, Missing, Refusal(403, "forbidden"), Done)).Count);
+
+    [Fact]
+    public async Task A_subclass_is_put_whole_unless_the_nodes_are_older()
+    {
+        var requests = await RequestsOfAsync(
+            documents => documents.PutAsync("b", "k", new Dog(1), cancel: Cancel), Refusal(400, "bad-operation"), Done);
+
+        Assert.EndsWith("""{"replace":{"":{"kind":"dog","tricks":1}}}""", requests[0], StringComparison.Ordinal);
+        Assert.EndsWith("""{"put":{"kind":"dog","tricks":1}}""", requests[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_object_is_set_whole_unless_it_is_too_large()
+    {
+        var requests = await RequestsOfAsync(
+            documents => documents.UpdateAsync<Ticket>("b", "k", change => change.Set(one => one.Reply, new("a")), cancel: Cancel),
+            Refusal(413, "operation-too-large"),
+            Done);
+
+        Assert.Contains("\"replace\":{\"/reply\"", requests[0], StringComparison.Ordinal);
+        Assert.Contains("\"set\":{\"/reply\"", requests[1], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Steps_that_cannot_be_sent_are_refused()
+    {
+        Refuses(change => change.Increment(account => account.Balance, 1.5m));
+        Refuses(change => change.RemoveAll(account => account.Days, day => day > 1));
+        Refuses(change => change.Remove(account => account.Days.First(day => day == account.Balance)));
+        Refuses(change => change.MoveToEnd(account => account.Tags));
+        Refuses(change => change.MoveAfter(one => one.Tags.First(tag => tag == "a"), one => one.Labels.First(tag => tag == "b")));
+
+        static void Refuses(Action<DocumentChange<Account>> change) =>
+            Assert.Throws<ArgumentException>(() => DocumentChange<Account>.Of(change, DocumentJson.Of(ClassesJson.Default)));
+    }
+
+    private static string Refusal(int status, string title) =>
+        ScriptedServer.Answer($"{status} No", $$"""{"title":"{{title}}"}""", Problem.MediaType);
+
+    private static Task SellAsync(DocumentType documents) =>
+        documents.IncrementAsync<Shelf>("b", "k", shelf => shelf.Stock, -1, cancel: Cancel);
+
+    private static async Task<List<string>> RequestsOfAsync(Func<DocumentType, Task> write, params string[] answers)
+    {
+        await using var server = new ScriptedServer(answers);
+        using var client = new GossipClusterClient(server.Url);
+        await write(client.Documents.With(ClassesJson.Default));
+        return [.. server.Requests];
+    }
+}
