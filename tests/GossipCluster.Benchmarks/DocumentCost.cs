@@ -14,6 +14,8 @@ internal sealed class DocumentCost(TextWriter output, bool hasIds, bool canExpir
 {
     private const int OrderCount = 10_000;
     private const int TimedCount = 50_000;
+    private const int LineCount = 20;
+    private const int ListRounds = 100_000;
 
     private static readonly string[] Texts =
         ["customer", "email", "status", "street", "city", "country", "carrier", "tracking", "payment", "coupon", "note", "created"];
@@ -29,6 +31,7 @@ internal sealed class DocumentCost(TextWriter output, bool hasIds, bool canExpir
         // Memory comes first, because buffers of the thread keep the large keys of the other measurement for a while.
         (bool, bool)[] cases = [(false, false), (true, false), (true, true)];
         foreach (var (hasIds, canExpire) in cases) Begin(output, hasIds, canExpire).MeasureMemory();
+        Begin(output, hasIds: true, canExpire: false).MeasureList();
         foreach (var (hasIds, canExpire) in cases) Begin(output, hasIds, canExpire).MeasureEdits();
     }
 
@@ -75,11 +78,38 @@ internal sealed class DocumentCost(TextWriter output, bool hasIds, bool canExpir
         _replica = new BusyReplica();
     }
 
+    /// <summary>Each round appends a line, edits one, and removes one.</summary>
+    private void MeasureList()
+    {
+        List<int> ids = [.. Enumerable.Range(0, LineCount)];
+        Write(0, Put($"{{'lines':[{string.Join(',', ids.Select(NewLine))}]}}"));
+        for (var id = LineCount; id < LineCount + ListRounds; id++)
+        {
+            ids.Add(id);
+            Write(0, Edit("/lines", Append(NewLine(id))));
+            Write(0, Edit($"/lines/~={{'id':{ids[_random.Next(ids.Count)]}}}/count", Set($"{_random.Next(10)}")));
+
+            var removed = ids[_random.Next(ids.Count)];
+            ids.Remove(removed);
+            Write(0, Edit($"/lines/~={{'id':{removed}}}", Remove));
+            if (id % 1_000 == 0) Settle();
+        }
+
+        Write(1, Put(NodeOf(_replica.Replica.Read(KeyOf(0)))!.ToJsonString()));
+        Settle();
+        var used = _replica.Replica.Durable.TreeOf(KeyOf(0)).ByteCount;
+        var fresh = _replica.Replica.Durable.TreeOf(KeyOf(1)).ByteCount;
+        output.WriteLine($"  items of a list of {LineCount} after {ListRounds} rounds: {used} bytes; of a new one: {fresh} bytes");
+    }
+
+    private string NewLine(int id) => $"{{'id':{id},'sku':{NewText()},'count':1,'price':3.50}}";
+
     private void Settle()
     {
         _replica.Replica.Settled.UpTo = _now.ToUnixTimeMilliseconds();
         while (_replica.Replica.Cleanup.HasNotes)
         {
+            _replica.Replica.Settled.CompleteSince = _replica.Replica.Clock;
             _replica.Replica.Cleanup.StageSettled(keysMax: 100, deletes: true, Slicer.Unlimited).GetResult();
             _replica.CommitOnly();
         }

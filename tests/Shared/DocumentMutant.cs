@@ -17,11 +17,21 @@ public enum DocumentMutant
     PutsAddUp,
     ContextLimitsRemoves,
     IgnoresOwners,
+    MarksAppendedElements,
+
+    // These change the requests of a ListWorkload.
+    RewritesArray,
+    ReplacesElement,
+    NamesByIndex,
+    NamesByVersion,
+    ReordersByRewriting,
 }
 
 internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
 {
     public override bool SupersedesOwners => mutant != DocumentMutant.IgnoresOwners && base.SupersedesOwners;
+
+    public override bool DropsEmptiedTexts => mutant != DocumentMutant.MarksAppendedElements && base.DropsEmptiedTexts;
 
     public override DotSet? LimitOfRemoves(DotSet? observed) =>
         mutant == DocumentMutant.ContextLimitsRemoves ? observed : base.LimitOfRemoves(observed);
@@ -64,7 +74,10 @@ internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
         new DocumentWriter(stager).AddMarker(itemCount: 0, isDefault: false, owners: []);
 
     private static bool Differs(MemberStep member, KeyCursor cursor) => member.Step is not DocumentStep.Set set
-        || !DocumentText.AreEqual(set.Json, DocumentMember.JsonAt(cursor, [member.Name], Slicer.Unlimited).GetResult().Json);
+        || !DocumentText.AreEqual(set.Json, DocumentText.PartOf(JsonOf(cursor), member.Name.Span));
+
+    private static ReadOnlyMemory<byte> JsonOf(KeyCursor cursor) =>
+        (cursor.ReadValue(Slicer.Unlimited).GetResult() as DocumentValue)?.Json ?? default;
 
     private static DocumentStep AsAddition(DocumentStep step) => step switch
     {

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -15,21 +16,38 @@ internal static class DocumentSteps
     public static EditDocument Patch(string json) => new(StepOf(JsonElement.Parse(Bytes(json)), isPatch: true));
 
     public static EditDocument Edit(string pointer, DocumentStep step) =>
-        new(Enumerable.Reverse(NamesOf(pointer)).Aggregate(step, (inner, name) => Enter((name, inner))));
+        new(Enumerable.Reverse(NamesOf(pointer)).Aggregate(step, Around));
+
+    /// <summary>Reads a match such as <c>{'id':7}</c> or <c>'new'#2</c>.</summary>
+    public static ElementSelector Selector(string match) => match.Split('#') is [var json, var number]
+        ? new ElementSelector(Bytes(json), int.Parse(number, CultureInfo.InvariantCulture))
+        : new ElementSelector(Bytes(match));
+
+    public static DocumentStep Whole(string json) => (DocumentStep.SetObject)Set(json) with { IsWhole = true };
+
+    public static DocumentStep Arrange(params Placement[] placements) => new DocumentStep.OnElements([]) { Placements = placements };
+
+    public static Placement Move(string match, string? after) => new() { Moved = Selector(match), After = AnchorOf(after) };
+
+    public static Placement Insert(string json, string? after) => new() { Inserted = Bytes(json), After = AnchorOf(after) };
+
+    public static Anchor AnchorOf(string? match) => new(match is null ? null : Selector(match));
 
     public static DocumentStep Enter(params (string Name, DocumentStep Step)[] members) =>
         new DocumentStep.Enter([.. members.Select(member => new MemberStep(Encoding.UTF8.GetBytes(member.Name), member.Step))]);
 
     public static DocumentStep Set(string json) => StepOf(JsonElement.Parse(Bytes(json)), isPatch: false);
 
-    public static DocumentStep Increment(long by, long? atLeast = null) => new DocumentStep.Increment(by) { AtLeast = atLeast };
+    public static DocumentStep Increment(decimal by, decimal? atLeast = null) => new DocumentStep.Increment(by) { AtLeast = atLeast };
 
     public static DocumentStep Append(params string[] elements) =>
         new DocumentStep.Append([.. elements.Select(element => (ReadOnlyMemory<byte>)Bytes(element))]);
 
     public static DocumentStep Default(string json, DocumentStep? then = null) => new DocumentStep.Default(Set(json), then);
 
-    public static Expectation Expecting(string pointer, string json) => new(Operation.Utf8(NamesOf(pointer)), Bytes(json));
+    public static Expectation Expecting(string pointer, string json) => new(Array.ConvertAll(NamesOf(pointer), TokenOf), Bytes(json));
+
+    public static Expectation Present(string pointer) => Expecting(pointer, string.Empty) with { Kind = ExpectationKind.Presence };
 
     public static string[] NamesOf(string pointer) => pointer.Split('/')[1..];
 
@@ -57,6 +75,12 @@ internal static class DocumentSteps
             _ => Edit($"{place}/a", Set(RandomText(random))),
         };
     }
+
+    private static ReadOnlyMemory<byte> TokenOf(string name) =>
+        name is ['~', '=', .. var match] ? Selector(match).ToToken() : Encoding.UTF8.GetBytes(name);
+
+    private static DocumentStep Around(DocumentStep inner, string name) =>
+        name is ['~', '=', .. var match] ? new DocumentStep.OnElements([new(Selector(match), inner)]) : Enter((name, inner));
 
     private static string RandomText(Random random) => $"'{"xyz"[random.Next(3)]}'";
 

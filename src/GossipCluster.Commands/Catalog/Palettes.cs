@@ -41,7 +41,7 @@ public static class Palettes
         }
         catch (GossipClusterException failed)
         {
-            var isGuardFailed = failed is { Title: "guard-failed", MayHaveBeenApplied: false };
+            var isGuardFailed = failed is { Title: "guard-failed" or "local-guard-failed", MayHaveBeenApplied: false };
             var code = failed.IsConditionFailed || isGuardFailed ? ExitCode.ConditionFailed : ExitCode.Failed;
             throw new CommandException($"{failed.Sentence.TrimEnd().TrimEnd('.')}.{AdviceOf(failed)}", code);
         }

@@ -53,7 +53,8 @@ internal sealed class ShardParts
         var barriers = Add(new ReadBarriers(shard, latency));
         var comparisons = Add(new KeyComparisons(shard, Room));
         var pulls = Add(new ContextPulls(shard, Room));
-        Admission[] admissions = [decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
+        Admission[] admissions =
+            [Add(new KeyTurns(shard)), decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
         Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));

@@ -57,12 +57,11 @@ internal sealed class DocumentChecks(Simulation world)
     }
 
     /// <summary>Deletes the documents while another primary edits them. When all is settled, no node may have an item.</summary>
-    public void DeleteAll(IReadOnlyList<Key> keys)
+    public void DeleteAll(IReadOnlyList<Key> keys, DocumentStep edit)
     {
         foreach (var key in keys)
         {
             var primaries = world.Nodes.Where(node => node.Protocols[world.PartitionOf(key)].IsPrimary).ToList();
-            var edit = DocumentSteps.Enter(("n", DocumentSteps.Increment(1L << 60)), ("a", DocumentSteps.Set("'z'")));
             ClientOp[] ops =
             [
                 world.Write(primaries[0], key, DataType.Document, Operation.Delete.Instance),
@@ -83,7 +82,7 @@ internal sealed class DocumentChecks(Simulation world)
     {
         DocumentStep.Default given => HasEffect(value, given.Then!),
         DocumentStep.Set set => JsonNode.DeepEquals(value, JsonNode.Parse(set.Json.Span)),
-        DocumentStep.Increment increment => ((long?)value & increment.By) == increment.By,
+        DocumentStep.Increment increment => ((long?)value & (long)increment.By) == increment.By,
         DocumentStep.Append append =>
             value is JsonArray array && array.Any(element => HasEffect(element, new DocumentStep.Set(append.Elements[0]))),
         DocumentStep.OnMembers inner => value is JsonObject found

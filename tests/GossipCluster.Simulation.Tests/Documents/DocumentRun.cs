@@ -26,17 +26,7 @@ internal sealed class DocumentRun : ISeededRun, IClients
     public DocumentRun(int seed, DocumentMutant mutant = DocumentMutant.None, bool trace = false)
     {
         _random = new Random(~seed);
-        var plan = SimPlan.Of(seed);
-        if (_random.Next(6) == 0) plan = plan.WithBusyCounters();
-        if (_random.Next(8) == 0) plan = plan.InRegions();
-        plan = plan with
-        {
-            Steps = Steps,
-            SliceInterval = plan.SliceInterval ?? TimeSpan.FromMilliseconds(.1),
-            BusyType = DataType.Document,
-            Replica = plan.Replica with { Features = new(new BrokenDocumentRules(mutant)) },
-        };
-        World = new Simulation(plan, trace, this);
+        World = new Simulation(PlanOf(seed, _random, mutant), trace, this);
         _checks = new DocumentChecks(World);
         if (mutant == DocumentMutant.None) _queries = new QueryClients(World, Keys, ["/n", "/l", "/o/n"], valueMax: 20);
     }
@@ -47,6 +37,30 @@ internal sealed class DocumentRun : ISeededRun, IClients
 
     public IReadOnlyList<Key> Keys { get; } = [Cart, Key.Of("documents", "b", "order"), Key.Of("documents", "b", "session")];
 
+    public static SimPlan PlanOf(int seed, Random random, DocumentMutant mutant)
+    {
+        var plan = SimPlan.Of(seed);
+        if (random.Next(6) == 0) plan = plan.WithBusyCounters();
+        if (random.Next(8) == 0) plan = plan.InRegions();
+        return plan with
+        {
+            Steps = Steps,
+            SliceInterval = plan.SliceInterval ?? TimeSpan.FromMilliseconds(.1),
+            BusyType = DataType.Document,
+            Replica = plan.Replica with { Features = new(new BrokenDocumentRules(mutant)) },
+        };
+    }
+
+    public static void Split(Simulation world, Random random)
+    {
+        var side = world.Nodes.Where(_ => random.Next(2) == 0).ToList();
+        world.Net.HealAll();
+        foreach (var one in side)
+        {
+            foreach (var other in world.Nodes.Except(side)) world.Cut(one, other, bothWays: true);
+        }
+    }
+
     public void Run()
     {
         World.ValueRead = _checks.CheckValue;
@@ -54,12 +68,12 @@ internal sealed class DocumentRun : ISeededRun, IClients
         World.Run();
         _queries?.CheckEnd();
         foreach (var key in Keys) _checks.CheckEnd(key);
-        _checks.DeleteAll(Keys);
+        _checks.DeleteAll(Keys, Enter(("n", Increment(1L << 60)), ("a", Set("'z'"))));
     }
 
     public void Write(SimNode node)
     {
-        if (_random.Next(30) == 0) Split();
+        if (_random.Next(30) == 0) Split(World, _random);
         var key = Keys[(_random.Next(5) + 1) / 2];
         var running = World.Nodes.Where(each => each.IsAlive).ToList();
         foreach (var each in running) _checks.CheckValue(key, each.ReplicaOf(World.PartitionOf(key)).Read(key));
@@ -92,15 +106,5 @@ internal sealed class DocumentRun : ISeededRun, IClients
         var count = _amountCounts.GetValueOrDefault(key);
         _amountCounts[key] = count + 1;
         return count < AmountsMax ? 1L << (2 * count) : 0;
-    }
-
-    private void Split()
-    {
-        var side = World.Nodes.Where(_ => _random.Next(2) == 0).ToList();
-        World.Net.HealAll();
-        foreach (var one in side)
-        {
-            foreach (var other in World.Nodes.Except(side)) World.Cut(one, other, bothWays: true);
-        }
     }
 }

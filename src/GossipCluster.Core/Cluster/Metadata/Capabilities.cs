@@ -14,6 +14,9 @@ public enum Capability : byte
 
     /// <summary>Reads a metadata entry for each index, so that concurrent changes of indexes merge.</summary>
     IndexEntries = 36,
+
+    /// <summary>Reads edits of elements and whole objects, decimal increments, and guards that do not decide.</summary>
+    Elements = 37,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -29,7 +32,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
-        "offline-copies", "time-spellings", "purging", "index-entries",
+        "offline-copies", "time-spellings", "purging", "index-entries", "elements",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -42,6 +43,9 @@ public sealed record AtomicBatch : OnBucket
 
     /// <summary>The operations.</summary>
     public IReadOnlyList<BatchStep> Steps { get; }
+
+    /// <inheritdoc/>
+    public override Capability? Needs => Steps.Max(step => step.Operation.Needs);
 
     internal override byte Code => WireCode;
 

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
@@ -44,6 +45,9 @@ public sealed record SyncDevice : OnDevices
 
     /// <inheritdoc/>
     public override string? Complaint => Device.Complaint ?? CheckNumbers() ?? CheckRanges() ?? CheckChanges();
+
+    /// <inheritdoc/>
+    public override Capability? Needs => Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
 
     /// <summary>If its own batch changes the bucket, the request runs again. That saves the device a round trip.</summary>
     internal override Patience Patience => new() { ForChange = WaitTime, RunsAgain = true };

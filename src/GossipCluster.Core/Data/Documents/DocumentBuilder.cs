@@ -1,4 +1,3 @@
-using System.Globalization;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -8,24 +7,25 @@ namespace GossipCluster.Core.Data.Documents;
 
 /// <summary>Computes the JSON of a document, or of one of its members.</summary>
 /// <remarks>
-/// The winning version gives the kind. Members count only for an object, appends only for an array, and increments only for an integer.
-/// Without a version, appends make an array, or else increments make an integer.
+/// The winning version gives the kind. Members count only for an object, appends only for an array, and increments only for a number.
+/// Without a version, appends make an array, or else increments make a number.
 /// </remarks>
 internal sealed class DocumentBuilder : ValueBuilder
 {
     private const int IntegerBytesMax = 40;
 
-    private static readonly Comparer<Member> ByName = Comparer<Member>.Create((x, y) => x.Name.Span.SequenceCompareTo(y.Name.Span));
+    private static readonly Comparer<MemberNode> ByName =
+        Comparer<MemberNode>.Create((x, y) => x.Name.Span.SequenceCompareTo(y.Name.Span));
 
-    private readonly Member _top = new(default);
+    private readonly MemberNode _top = new();
 
     // An estimate that is seldom too low, so that the text is written without a copy.
     private int _byteCount = IntegerBytesMax;
 
-    public override bool HasValue => _top.IsObject;
+    public override bool HasValue => _top.Winner is { IsObject: true } or { IsWholeObject: true };
 
-    /// <summary>What the increments of the member itself add up to.</summary>
-    public Int128 Sum => _top.Sum;
+    /// <summary>The member, unless it is an object with a marker.</summary>
+    public EditedText AsText => new(_top);
 
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
@@ -33,18 +33,19 @@ internal sealed class DocumentBuilder : ValueBuilder
         switch (below[0])
         {
             case ItemPath.Value:
-                var version = MemberVersion.Of(item);
-                member.Winner = version.Against(member.Winner);
+                var version = new DocumentItem(item.Payload);
+                if (version.IsGone) member.IsGone = true;
+                else member.Winner = MemberVersion.Of(item, version).Against(member.Winner);
                 _byteCount += version.Text.Length;
                 break;
             case ItemPath.Element:
-                member.Appends ??= new Appends();
-                member.Appends.Add(item);
+                member.Appends ??= [];
+                member.Appends.Add(ItemEdit.Add(item));
                 _byteCount += item.Payload.Length;
                 break;
             case ItemPath.Field:
-                member.Increments ??= new CounterBuilder();
-                member.Increments.Take(below[ItemPath.EndOfField(below, 0)..], item, table, notes);
+                member.Increments ??= new MemberSum();
+                member.Increments.CounterAt(below).Take(below[ItemPath.EndOfField(below, 0)..], item, table, notes);
                 break;
         }
     }
@@ -52,8 +53,8 @@ internal sealed class DocumentBuilder : ValueBuilder
     public override bool TryTake(ReadOnlySpan<byte> path, IdRun run)
     {
         var member = MemberAt(path, run.First, out var below);
-        member.Increments ??= new CounterBuilder();
-        return member.Increments.TryTake(below, run);
+        member.Increments ??= new MemberSum();
+        return member.Increments.CounterAt(below).TryTake(below, run);
     }
 
     public override DataValue ToValue() => ToValue(Slicer.Unlimited).GetResult();
@@ -65,44 +66,31 @@ internal sealed class DocumentBuilder : ValueBuilder
     {
         var json = new WireWriter(_byteCount);
         if (_top.IsObject) await WriteObject(json, _top.Members ?? [], slicer);
-        else if (_top.Exists) WriteValue(json, _top);
+        else if (AsText.Base is not null) AsText.Write(json, isInArray: false);
         return json.From(0);
     }
 
-    private static async Sliced WriteObject(WireWriter json, List<Member> members, Slicer slicer)
+    private static async Sliced WriteObject(WireWriter json, List<MemberNode> members, Slicer slicer)
     {
         await slicer.Sort(members, ByName);
         json.WriteByte((byte)'{');
         var start = json.Length;
         foreach (var member in members)
         {
-            if (!member.Exists) continue;
+            var text = new EditedText(member);
+            if (text.Base is null) continue;
             var before = json.Length;
             if (before > start) json.WriteByte((byte)',');
             DocumentText.WriteName(json, member.Name.Span);
             if (member.IsObject) await WriteObject(json, member.Members ?? [], slicer);
-            else WriteValue(json, member);
+            else text.Write(json, isInArray: false);
             await slicer.Visit(json.Length - before);
         }
 
         json.WriteByte((byte)'}');
     }
 
-    private static void WriteValue(WireWriter json, Member member)
-    {
-        var text = member.Winner is { } winner ? winner.Text.Span : member.Appends is null ? "0"u8 : "[]"u8;
-        if (member.Appends is { } appends && DocumentText.IsArray(text)) appends.WriteAfter(json, text);
-        else if (member.Increments is not null && DocumentText.IntegerOf(text) is { } start) WriteInteger(json, start + member.Sum);
-        else json.WriteBytes(text);
-    }
-
-    private static void WriteInteger(WireWriter json, Int128 number)
-    {
-        number.TryFormat(json.GetSpan(IntegerBytesMax), out var length, provider: CultureInfo.InvariantCulture);
-        json.Advance(length);
-    }
-
-    private Member MemberAt(ReadOnlySpan<byte> path, scoped in ItemView item, out ReadOnlySpan<byte> below)
+    private MemberNode MemberAt(ReadOnlySpan<byte> path, scoped in ItemView item, out ReadOnlySpan<byte> below)
     {
         var member = _top;
         below = path;
@@ -112,11 +100,17 @@ internal sealed class DocumentBuilder : ValueBuilder
             var name = reader.ReadPrefixed();
             below = rest[reader.Position..];
 
+            if (TextPart.Of(name) is { } part)
+            {
+                member = member.GetOrAdd(part);
+                continue;
+            }
+
             // The items of a member follow each other.
             member.Members ??= [];
             if (member.Members is not [.., var last] || !name.SequenceEqual(last.Name.Span))
             {
-                member.Members.Add(new Member(item.PathMemory[^(below.Length + name.Length)..^below.Length]));
+                member.Members.Add(new MemberNode(item.PathMemory[^(below.Length + name.Length)..^below.Length]));
                 _byteCount += name.Length + "\"\":{},".Length;
             }
 
@@ -124,52 +118,5 @@ internal sealed class DocumentBuilder : ValueBuilder
         }
 
         return member;
-    }
-
-    private sealed class Member(ReadOnlyMemory<byte> name)
-    {
-        public ReadOnlyMemory<byte> Name => name;
-
-        public MemberVersion? Winner { get; set; }
-
-        public List<Member>? Members { get; set; }
-
-        public Appends? Appends { get; set; }
-
-        public CounterBuilder? Increments { get; set; }
-
-        public bool IsObject => Winner is { IsObject: true };
-
-        public bool Exists => Winner is not null || Appends is not null || Increments is not null;
-
-        public Int128 Sum => Increments?.ToValue() is DataValue.Counter counter ? counter.Sum : 0;
-    }
-
-    private sealed class Appends
-    {
-        private readonly List<ReadOnlyMemory<byte>> _elements = [];
-        private readonly HashSet<UInt128> _ids = [];
-
-        /// <summary>Of an append that was repeated on another node, the first item counts.</summary>
-        public void Add(in ItemView item)
-        {
-            var append = new DocumentItem(item.Payload);
-            var isFirst = append.Id.IsEmpty || _ids.Add(WriteId.NumberOf(append.Id));
-            var elements = item.StoredPayload[^append.Text.Length..][1..^1];
-            if (isFirst && !elements.IsEmpty) _elements.Add(elements);
-        }
-
-        public void WriteAfter(WireWriter json, ReadOnlySpan<byte> array)
-        {
-            var start = json.Length + 1;
-            json.WriteBytes(array[..^1]);
-            foreach (var elements in _elements)
-            {
-                if (json.Length > start) json.WriteByte((byte)',');
-                json.WriteBytes(elements.Span);
-            }
-
-            json.WriteByte((byte)']');
-        }
     }
 }

@@ -12,7 +12,8 @@ namespace GossipCluster.Core.Data.Documents;
 /// payload := [00 id] flags signed(timestamp - time of the id) [varint(item count)] [prefixed(owner...)] text
 /// flags   := 01, plus 02 for a marker, which has a count and no text, plus 04 if there are owners
 /// </code>
-/// The <i>owners</i> of an edit are the <see cref="Creation"/>s of the object that it was made in (docs/design.md#0077).
+/// The <i>owners</i> of an edit are the <see cref="Creation"/>s of the object that it was made in (docs/design.md#0077), or the items
+/// with the text that it edits.
 /// </remarks>
 internal readonly ref struct DocumentItem
 {
@@ -45,6 +46,9 @@ internal readonly ref struct DocumentItem
 
     public bool IsMarker { get; }
 
+    /// <summary>For a version: true if it says that an element or member of a text was removed.</summary>
+    public bool IsGone => !IsMarker && Text.IsEmpty;
+
     /// <summary>The JSON text, which ends the payload.</summary>
     public ReadOnlySpan<byte> Text { get; }
 
@@ -63,7 +67,7 @@ internal readonly ref struct DocumentItem
         return !item._isMalformed && !owners.Failed && node switch
         {
             ItemPath.Presence => !item.IsMarker && item.Text.IsEmpty,
-            ItemPath.Value => item.IsMarker == item.Text.IsEmpty && item.Text is not [(byte)'['],
+            ItemPath.Value => item.IsMarker ? item.Text.IsEmpty : item.Text is not [(byte)'['],
             ItemPath.Element => !item.IsMarker && item.Text is [(byte)'[', .., (byte)']'],
             _ => false,
         };
@@ -82,7 +86,7 @@ internal readonly ref struct DocumentItem
         payload.EndPrefixed(start);
     }
 
-    /// <summary>What the marker with this dot has created.</summary>
+    /// <summary>What the marker or text with this dot has created.</summary>
     public Creation CreationAt(Dot dot) => new(Stamp, dot, (int)Math.Min(_itemCount, dot.Counter - 1));
 
     /// <summary>True if the version is a member of that creation, or was written in it.</summary>

@@ -7,9 +7,6 @@ namespace GossipCluster.Core.Data.Documents;
 /// <summary>Reads one member of a document, without visiting the others.</summary>
 internal static class DocumentMember
 {
-    private static readonly MemberVersion EmptyArray = new(0, "[]"u8.ToArray());
-    private static readonly MemberVersion Zero = new(0, "0"u8.ToArray());
-
     /// <summary>The value at the cursor without its members, appends and increments; null if the member is missing.</summary>
     /// <param name="cursor">Is at the place of the member.</param>
     /// <param name="creations">Gets the creations of all markers that count.</param>
@@ -22,7 +19,7 @@ internal static class DocumentMember
             if (below[0] > ItemPath.Value && winner is not null) break;
             if (below is [> ItemPath.Field, ..] or [ItemPath.Field, (byte)DataType.Document, ..]) break;
             if (below[0] == ItemPath.Presence || cursor.IsRemoved(item)) continue;
-            if (below[0] != ItemPath.Value) return below[0] == ItemPath.Element ? EmptyArray : Zero;
+            if (below[0] != ItemPath.Value) return below[0] == ItemPath.Element ? MemberVersion.EmptyArray : MemberVersion.Zero;
 
             var version = MemberVersion.Of(item);
             winner = version.Against(winner);
@@ -32,19 +29,17 @@ internal static class DocumentMember
         return winner;
     }
 
-    /// <summary>The JSON at the end of a path from the cursor, empty if it is missing, and how many bytes were read for it.</summary>
-    public static async Sliced<(ReadOnlyMemory<byte> Json, int ReadBytes)> JsonAt(
-        KeyCursor cursor, IReadOnlyList<ReadOnlyMemory<byte>> path, Slicer slicer)
+    /// <summary>Moves the cursor along a path, as long as that leads through objects with markers. Returns how many names it took.</summary>
+    public static int EnterObjects(KeyCursor cursor, IReadOnlyList<ReadOnlyMemory<byte>> path)
     {
-        using var start = cursor.Here;
         var depth = 0;
-        for (; depth < path.Count && BaseAt(cursor) is { IsObject: true }; depth++) _ = cursor.Enter(DocumentPath.Member(path[depth]));
+        while (depth < path.Count && ElementSelector.Of(path[depth]) is null && BaseAt(cursor) is { IsObject: true })
+        {
+            _ = cursor.Enter(DocumentPath.Member(path[depth]));
+            depth++;
+        }
 
-        var member = await Read(cursor, slicer);
-        var json = await member.ToJson(slicer);
-        var readBytes = json.Length;
-        foreach (var token in path.Skip(depth)) json = DocumentText.PartOf(json, token.Span);
-        return (json, readBytes);
+        return depth;
     }
 
     /// <summary>Collects the items at and below the cursor.</summary>

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Documents;
 
@@ -8,6 +9,7 @@ namespace GossipCluster.Core.Data.Documents;
 /// the object would lack that member (docs/design.md#0077).
 /// <code>
 /// 05 04 id place    what this write did at and below the place was superseded
+/// 05 04 id place n  only its version (01) or its append (02) was superseded
 /// 05 place 01       a client removed the member; the payload has the greatest id that was noted until then
 /// </code>
 /// Each superseded write has a path of its own, so that a busy member with many notes is still read in O(log n).
@@ -18,6 +20,8 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
 
     // Whether a marker counts depends on all markers above it.
     private Dictionary<(int Slot, long Counter, Cause Cause), bool>? _hiddenMarkers;
+
+    private Dictionary<ReadOnlyMemory<byte>, LiveTexts>? _liveTexts;
 
     private enum Cause
     {
@@ -45,13 +49,18 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
             ? WriteId.NumberOf(id)
             : 0;
 
-    public override bool Govern(ReadOnlySpan<byte> path) => DocumentPath.IsVersion(path);
+    public override bool Govern(ReadOnlySpan<byte> path) => DocumentPath.IsVersion(path) || DocumentPath.IsAppend(path);
 
     /// <summary>True if another attempt of the same write was superseded, and no object needs this version.</summary>
     public override bool IsRemoved(in ItemView item)
     {
+        if (DocumentPath.IsAppend(item.Path)) return IsAppendRemoved(item);
         if (!IsSuperseded(item)) return false;
         if (IsMemberRemoved(item)) return true;
+
+        // Without any version, the original value in the text would show again.
+        if (!DocumentPath.HolderOf(item.Path).IsEmpty)
+            return IsSupersededWith(item, DocumentPath.ParentOf(item.Path)) || HasSuccessor(item, stamp: null);
 
         var parent = DocumentPath.ParentOf(item.Path);
         if (parent.IsEmpty) return HasSuccessor(item, stamp: null);
@@ -64,11 +73,12 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
         return true;
     }
 
-    /// <summary>True for a version whose object has not expired. It counts beyond its own time.</summary>
+    /// <summary>True for a version whose object or text has not expired. It counts beyond its own time.</summary>
     public override bool KeepAlive(in ItemView item)
     {
         var parent = DocumentPath.ParentOf(item.Path);
         if (parent.IsEmpty || !DocumentPath.IsVersion(item.Path)) return false;
+        if (DocumentPath.HolderOf(item.Path) is { IsEmpty: false } holder) return LiveTextsAt(holder).Own(new DocumentItem(item.Payload));
         foreach (ref readonly var marker in tree.At(DocumentPath.VersionsAt(parent)))
         {
             if (Owns(marker, item) && !IsHidden(marker, Cause.Expiry)) return true;
@@ -77,10 +87,10 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
         return false;
     }
 
-    /// <summary>The next time at which an object above a version may expire. Only then can the version lose its owner.</summary>
+    /// <summary>The next time at which an object or text above a version may expire. Only then can the version lose its owner.</summary>
     public override long NextEndOf(in ItemView item)
     {
-        var next = Lifespan.Never;
+        var next = DocumentPath.HolderOf(item.Path) is { IsEmpty: false } holder ? LiveTextsAt(holder).NextEnd : Lifespan.Never;
         for (var end = 1; end > 0; end = DocumentPath.EndOfMember(item.Path, end))
         {
             foreach (ref readonly var marker in tree.At(DocumentPath.VersionsAt(item.Path[..end])))
@@ -96,11 +106,30 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
     private static bool Owns(in ItemView marker, in ItemView version) =>
         new DocumentItem(marker.Payload) is { IsMarker: true } owner && new DocumentItem(version.Payload).BelongsTo(owner.Stamp);
 
-    private bool IsSuperseded(in ItemView version)
+    private LiveTexts LiveTextsAt(ReadOnlySpan<byte> holder)
+    {
+        var place = holder.ToArray();
+        _liveTexts ??= new(ElementList.ByContent);
+        if (!_liveTexts.ContainsKey(place)) _liveTexts[place] = new LiveTexts(tree, notes, place);
+        return _liveTexts[place];
+    }
+
+    private bool IsAppendRemoved(in ItemView append) =>
+        notes.HasId(append.Path, new DocumentItem(append.Payload).Id)
+        || IsSupersededAlone(append, append.Path[..^DocumentPath.PositionBytes]);
+
+    private bool IsSuperseded(in ItemView version) =>
+        IsSupersededWith(version, version.Path[..^1]) || IsSupersededAlone(version, version.Path);
+
+    private bool IsSupersededAlone(in ItemView item, ReadOnlySpan<byte> node) =>
+        _hasSuperseded && new DocumentItem(item.Payload) is { Id.IsEmpty: false, Text: [(byte)'[', ..] } array
+        && tree.AnyAt(SupersededPath(node, array.Id));
+
+    /// <summary>True if the write was superseded at this place, or at one above it.</summary>
+    private bool IsSupersededWith(in ItemView version, ReadOnlySpan<byte> place)
     {
         if (!_hasSuperseded || new DocumentItem(version.Payload).Id is not { IsEmpty: false } id) return false;
 
-        var place = version.Path[..^1];
         var note = SupersededPath(place, id);
         for (var end = 1; end > 0; end = DocumentPath.EndOfMember(place, end))
         {

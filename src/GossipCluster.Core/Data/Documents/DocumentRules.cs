@@ -15,6 +15,9 @@ internal class DocumentRules
     /// <summary>A remove of an object also supersedes the creations that it knows only from edits.</summary>
     public virtual bool SupersedesOwners => true;
 
+    /// <summary>An append or a text is superseded with its last element, so that removed elements do not pile up.</summary>
+    public virtual bool DropsEmptiedTexts => true;
+
     /// <summary>The rules that a replica follows.</summary>
     public static DocumentRules In(FeatureList<object> features) => features.Find<DocumentRules>() ?? Default;
 

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Documents.DocumentStep;
@@ -14,18 +15,20 @@ internal sealed class DocumentStaging(OperationStager stager)
     private readonly KeyCursor _cursor = stager.Cursor;
     private readonly DocumentWriter _writer = new(stager);
 
+    private DocumentGuards? _guards;
+
+    private TextStaging Texts => field ??= new TextStaging(stager);
+
+    /// <summary>A guard cannot see what the other side of a split does to elements, so the set must not rewrite them.</summary>
+    private bool SetsGuardedArray =>
+        _guards is { ExpectArrayHere: true } && !stager.Context.IsAtomic && stager.Context.AllNodesHave(Capability.Elements);
+
     public async Sliced<OperationError?> Stage(EditDocument edit)
     {
-        var bytesLeft = stager.Ids.Limits.WholeKeyBytesMax;
-        foreach (var (path, expected) in edit.Expect)
+        if (edit.Expect.Count > 0)
         {
-            var (found, readBytes) = await DocumentMember.JsonAt(_cursor, path, stager.Slicer);
-            bytesLeft -= readBytes;
-            stager.GuardBytes += readBytes;
-            if (bytesLeft < 0 || found.Length > stager.Ids.Limits.OperationBytesMax) return DocumentErrors.ReadsTooMuch;
-            if (DocumentText.AreEqual(found, expected)) continue;
-            if (edit.Root is Enter && !_cursor.HasValue) return DocumentErrors.NoObject(_cursor.Path);
-            return DocumentErrors.Unexpected(path, mustBeMissing: expected.IsEmpty);
+            _guards = new DocumentGuards(stager);
+            if (await _guards.Check(edit) is { } failed) return failed;
         }
 
         return await Change(edit.Root, parents: []);
@@ -47,6 +50,7 @@ internal sealed class DocumentStaging(OperationStager stager)
     /// <summary>Runs a step at the cursor. The <paramref name="parents"/> have created the object that has this member.</summary>
     private async Sliced<OperationError?> Change(DocumentStep step, IReadOnlyList<Creation> parents)
     {
+        if (step is Set set && SetsGuardedArray) step = ArrayDifference.Between(await ReadText(), set, _writer.BytesMax);
         if (step is Set or SetObject) return await Replace(step, parents);
         if (step is Remove)
         {
@@ -60,15 +64,20 @@ internal sealed class DocumentStaging(OperationStager stager)
         {
             case OnMembers inner when found is { IsObject: true }:
                 return await ChangeMembers(inner.Members, creations);
-            case Enter when found is { Text.Span: [(byte)'[', ..] }:
+            case OnMembers when found is { IsWholeObject: true }:
+            case Increment or OnElements when found is not { IsObject: true }:
+            case Append when found is { IsArray: true } && DocumentPath.EditedParts(_cursor.Tree, [.. _cursor.Path]).Any():
+                return await Texts.Change(step, await ReadText(), parents);
+            case Enter when found is { IsArray: true }:
                 return DocumentErrors.InsideArray(_cursor.Path);
             case Enter:
                 return DocumentErrors.NoObject(_cursor.Path);
             case Default given when found is not null:
                 return given.Then is null ? null : await Change(given.Then, parents);
-            case Increment increment:
-                _writer.AddOwnerItem(parents);
-                return await _writer.Increment(increment, found);
+            case Increment:
+                return DocumentErrors.NoNumber(_cursor.Path);
+            case OnElements:
+                return DocumentErrors.NoArray(_cursor.Path);
             case Append append:
                 _writer.AddOwnerItem(parents);
                 return _writer.Append(append, found);
@@ -89,26 +98,10 @@ internal sealed class DocumentStaging(OperationStager stager)
         return null;
     }
 
-    private async Sliced<OperationError?> Replace(DocumentStep step, IReadOnlyList<Creation> parents)
-    {
-        await stager.Removes.Remove(isBelow: true);
-        var superseded = (SupersededVersions)stager.Removes.OwnNotes!;
-        var isSet = step is Set or SetObject;
+    private async Sliced<EditedText> ReadText() => (await DocumentMember.Read(_cursor, stager.Slicer)).AsText;
 
-        // If edits have overtaken their object, a patch or default must not take it for missing.
-        if ((!isSet && superseded.Unseen.Count > 0) || MayUndoLaterWrites(superseded)) return DocumentErrors.NeedsState;
-        if (!isSet) stager.Removes.HideFields();
-        return await Create(step, superseded.OwnersOfSuccessor(parents));
-    }
-
-    /// <summary>A replica that lacks the past may also lack the receipt of a first attempt.</summary>
-    private bool MayUndoLaterWrites(SupersededVersions superseded)
-    {
-        if (stager.Ids.Id is not { } id || (stager.Context.MayRemove && superseded.Unseen.Count == 0)) return false;
-
-        var stamp = DocumentItem.StampOf(id.AsNumber);
-        return superseded.NewestMadeAt > id.MadeAt || superseded.Unseen.Exists(creation => creation.Stamp == stamp);
-    }
+    private async Sliced<OperationError?> Replace(DocumentStep step, IReadOnlyList<Creation> parents) =>
+        await _writer.Clear(isSet: step is Set or SetObject) ?? await Create(step, _writer.Superseded.OwnersOfSuccessor(parents));
 
     /// <summary>Runs a step at a place that is empty. Only the top of a new value has <paramref name="owners"/>.</summary>
     private Sliced<OperationError?> Create(DocumentStep step, IReadOnlyList<Creation> owners)
@@ -119,11 +112,14 @@ internal sealed class DocumentStaging(OperationStager stager)
                 return CreateDefault(given, owners);
             case Enter:
                 return DocumentErrors.NoObject(_cursor.Path);
+            case Set or SetObject { IsWhole: true }:
+                var text = DocumentText.Of(step);
+                if (_writer.RefuseLarge(text) is { } tooLarge) return tooLarge;
+
+                _writer.AddVersion(text, isDefault: false, owners);
+                return null;
             case OnMembers inner:
                 return CreateObject(inner.Members, isDefault: false, owners);
-            case Set set:
-                _writer.AddVersion(set.Json.Span, isDefault: false, owners);
-                return null;
             default:
                 return AddTo(found: null, step);
         }
@@ -136,12 +132,12 @@ internal sealed class DocumentStaging(OperationStager stager)
             case (SetObject initial, null or Enter or Merge):
                 var steps = (given.Then as OnMembers)?.Members ?? [];
                 return CreateObject(WithDefaults(steps, initial.Members), isDefault: true, owners);
-            case (Set initial, null or Increment or Append):
-                _writer.AddVersion(initial.Json.Span, isDefault: true, owners);
-                return AddTo(new MemberVersion(0, initial.Json), given.Then);
+            case (Set initial, null or Increment or Append or OnElements):
+                var version = _writer.AddVersion(initial.Json, isDefault: true, owners);
+                return AddTo(version, given.Then);
             case (SetObject, Increment):
-                return DocumentErrors.NoInteger(_cursor.Path);
-            case (SetObject, Append):
+                return DocumentErrors.NoNumber(_cursor.Path);
+            case (SetObject, Append or OnElements):
                 return DocumentErrors.NoArray(_cursor.Path);
             default:
                 return Create(given.Then!, owners);
@@ -164,7 +160,8 @@ internal sealed class DocumentStaging(OperationStager stager)
 
     private Sliced<OperationError?> AddTo(MemberVersion? found, DocumentStep? step)
     {
-        if (step is Increment increment) return _writer.Increment(increment, found);
-        return step is Append append ? _writer.Append(append, found) : null;
+        if (step is null or Remove) return null;
+        if (step is Append append) return _writer.Append(append, found);
+        return Texts.Change(step, new EditedText(new MemberNode { Winner = found }), owners: []);
     }
 }

@@ -14,7 +14,11 @@ public abstract record DocumentStep
     public abstract record OnMembers(IReadOnlyList<MemberStep> Members) : DocumentStep;
 
     /// <summary>Sets an object. Its members are <see cref="Set"/> and <see cref="SetObject"/>.</summary>
-    public sealed record SetObject(IReadOnlyList<MemberStep> Members) : OnMembers(Members);
+    public sealed record SetObject(IReadOnlyList<MemberStep> Members) : OnMembers(Members)
+    {
+        /// <summary>True if it shall mix neither with a concurrent object, nor with concurrent edits of the one that it replaces.</summary>
+        public bool IsWhole { get; init; }
+    }
 
     /// <summary>Changes members. Anything but an object is first replaced by an empty one, as in RFC 7396.</summary>
     public sealed record Merge(IReadOnlyList<MemberStep> Members) : OnMembers(Members);
@@ -25,15 +29,27 @@ public abstract record DocumentStep
     /// <summary>Removes a member, if it exists.</summary>
     public sealed record Remove : DocumentStep;
 
-    /// <summary>Adds to an integer of 64 bits. A missing member counts as 0.</summary>
-    public sealed record Increment(long By) : DocumentStep
+    /// <summary>Adds exactly to a number. A missing member counts as 0.</summary>
+    public sealed record Increment(decimal By) : DocumentStep
     {
         /// <summary>The edit is refused if the result would be less.</summary>
-        public long? AtLeast { get; init; }
+        public decimal? AtLeast { get; init; }
+
+        internal bool HasPlaces => By.Scale > 0 || AtLeast?.Scale > 0;
     }
 
     /// <summary>Adds elements to the end of an array. A missing member counts as an empty array.</summary>
     public sealed record Append(IReadOnlyList<ReadOnlyMemory<byte>> Elements) : DocumentStep;
+
+    /// <summary>Changes elements of an array. All selectors see the array as it was before this step.</summary>
+    public sealed record OnElements(IReadOnlyList<ElementStep> Elements) : DocumentStep
+    {
+        /// <summary>The moves and inserts, in their order.</summary>
+        public IReadOnlyList<Placement> Placements { get; init; } = [];
+
+        /// <summary>New elements for the end.</summary>
+        public IReadOnlyList<ReadOnlyMemory<byte>> Appended { get; init; } = [];
+    }
 
     /// <summary>Gives a value to a member or document that is missing. That value loses against any concurrent set.</summary>
     /// <param name="Initial">A <see cref="Set"/> or <see cref="SetObject"/>.</param>
@@ -44,7 +60,25 @@ public abstract record DocumentStep
 /// <summary>The step for the member with this name, which is UTF-8 without escapes.</summary>
 public readonly record struct MemberStep(ReadOnlyMemory<byte> Name, DocumentStep Step);
 
-/// <summary>What a member must be before an edit.</summary>
-/// <param name="Path">The names, and indexes of arrays, that lead to the value; none for the document.</param>
-/// <param name="Json">Its value; empty if it must be missing. Values are compared, so 1.0 equals 1.</param>
-public sealed record Expectation(IReadOnlyList<ReadOnlyMemory<byte>> Path, ReadOnlyMemory<byte> Json);
+/// <summary>The step for an element of an array.</summary>
+public readonly record struct ElementStep(ElementSelector Selector, DocumentStep Step);
+
+/// <summary>Moves or inserts an element. Without an anchor, it follows the element of the previous placement, or goes to the end.</summary>
+/// <remarks>If its anchors are missing, a moved element stays where it is, and an inserted one goes to the end.</remarks>
+public sealed record Placement
+{
+    /// <summary>Null for an insert.</summary>
+    public ElementSelector? Moved { get; init; }
+
+    /// <summary>The JSON of a new element.</summary>
+    public ReadOnlyMemory<byte> Inserted { get; init; }
+
+    /// <summary>The first anchor. Its edge is the front.</summary>
+    public Anchor? After { get; init; }
+
+    /// <summary>The anchor that counts if <see cref="After"/> is missing. Its edge is the end.</summary>
+    public Anchor? Before { get; init; }
+}
+
+/// <summary>The neighbor of a placed element; without <paramref name="Element"/>, the edge of the array.</summary>
+public readonly record struct Anchor(ElementSelector? Element);

@@ -17,7 +17,14 @@ internal static class DocumentText
     private static readonly SearchValues<byte> Escaped =
         SearchValues.Create([.. Enumerable.Range(0, ' ').Select(control => (byte)control), (byte)'"', (byte)'\\']);
 
+    public static Comparer<ReadOnlyMemory<byte>> NameOrder { get; } =
+        Comparer<ReadOnlyMemory<byte>>.Create((one, other) => one.Span.SequenceCompareTo(other.Span));
+
     public static bool IsArray(ReadOnlySpan<byte> text) => text is [(byte)'[', ..];
+
+    public static bool IsObject(ReadOnlySpan<byte> text) => text is [(byte)'{', ..];
+
+    public static Utf8JsonReader ReaderOf(ReadOnlySpan<byte> json) => new(json, new JsonReaderOptions { MaxDepth = DepthMax });
 
     /// <summary>Null unless the text is an integer of 64 bits, without a fraction or an exponent.</summary>
     public static long? IntegerOf(ReadOnlySpan<byte> text) =>
@@ -69,7 +76,7 @@ internal static class DocumentText
         if (json.Span is not [(byte)'[' or (byte)'{', ..]) return default;
 
         var wanted = token is [(byte)'0'] or [>= (byte)'1', ..] ? IntegerOf(token) : null;
-        var reader = new Utf8JsonReader(json.Span, new JsonReaderOptions { MaxDepth = DepthMax });
+        var reader = ReaderOf(json.Span);
         reader.Read();
         for (var index = 0; reader.Read() && reader.CurrentDepth > 0; index++)
         {
@@ -82,6 +89,48 @@ internal static class DocumentText
         }
 
         return default;
+    }
+
+    /// <summary>The members of an object, or the elements of an array without names.</summary>
+    public static List<(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte> Text)> PartsOf(ReadOnlyMemory<byte> json)
+    {
+        List<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)> parts = [];
+        try
+        {
+            var reader = ReaderOf(json.Span);
+            reader.Read();
+            while (reader.Read() && reader.CurrentDepth > 0)
+            {
+                var name = reader.TokenType == JsonTokenType.PropertyName ? ReadName(ref reader, json) : default;
+                var start = (int)reader.TokenStartIndex;
+                reader.Skip();
+                parts.Add((name, json[start..(int)reader.BytesConsumed]));
+            }
+        }
+        catch (Exception damaged) when (damaged is JsonException or InvalidOperationException)
+        {
+            // A damaged item lacks parts until an audit repairs it. It must not stop the commit of its replica.
+        }
+
+        return parts;
+    }
+
+    /// <summary>The text of a <see cref="DocumentStep.Set"/> or <see cref="DocumentStep.SetObject"/>.</summary>
+    public static ReadOnlyMemory<byte> Of(DocumentStep value)
+    {
+        if (value is DocumentStep.Set set) return set.Json;
+
+        var text = new WireWriter();
+        text.WriteByte((byte)'{');
+        foreach (var (name, step) in ((DocumentStep.SetObject)value).Members.OrderBy(member => member.Name, NameOrder))
+        {
+            if (text.Length > 1) text.WriteByte((byte)',');
+            WriteName(text, name.Span);
+            text.WriteBytes(Of(step).Span);
+        }
+
+        text.WriteByte((byte)'}');
+        return text.Finish();
     }
 
     public static byte[] ArrayOf(IReadOnlyList<ReadOnlyMemory<byte>> elements)
@@ -111,6 +160,16 @@ internal static class DocumentText
 
         json.WriteBytes(name);
         json.WriteBytes("\":"u8);
+    }
+
+    /// <summary>Moves to the value of the member.</summary>
+    private static ReadOnlyMemory<byte> ReadName(ref Utf8JsonReader reader, ReadOnlyMemory<byte> json)
+    {
+        var name = reader.ValueIsEscaped
+            ? Encoding.UTF8.GetBytes(reader.GetString()!)
+            : json.Slice((int)reader.TokenStartIndex + 1, reader.ValueSpan.Length);
+        reader.Read();
+        return name;
     }
 
     private static ReadOnlySpan<byte> EscapeOf(byte character) => (char)character switch

@@ -23,8 +23,8 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
     /// <summary>A member cannot be read without the markers above it, and no object may lose only some of its members.</summary>
     public override bool PartsNeedEachOther => true;
 
-    /// <summary>The deepest member can still have a counter.</summary>
-    public override int DepthMax => OperationLimits.DepthMax + 1;
+    /// <summary>Each object can have a <see cref="TextPart"/>, and the deepest member can still have a counter.</summary>
+    public override int DepthMax => (2 * OperationLimits.DepthMax) + 3;
 
     public override int? ElementBytes => DocumentPath.PositionBytes;
 
@@ -47,7 +47,7 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
 
     public override bool CanContain(ItemLayout field) => field.Type is DataType.Document or DataType.Counter;
 
-    /// <summary>A document exists only with a marker, which comes before its members.</summary>
+    /// <summary>A document exists only with a version, which comes before its members.</summary>
     public override bool CanMakeKeyExist(ReadOnlySpan<byte> path) => path[1] <= ItemPath.Value;
 
     public override DotSet? LimitOfRemoves(DotSet? observed, OperationStager stager) =>

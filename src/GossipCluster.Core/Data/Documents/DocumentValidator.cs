@@ -11,6 +11,8 @@ internal static class DocumentValidator
 {
     public static readonly OperationError Undecided = Invalid("An edit with 'expect' or 'at_least' must decide.");
 
+    private static readonly OperationError BadSelector = Invalid("A match must be compact JSON, and its number must be positive.");
+
     private static readonly OperationError TooDeep =
         new(OperationProblem.TooDeep, $"Objects are nested more than {OperationLimits.DepthMax} deep.", DataType.Document);
 
@@ -19,14 +21,23 @@ internal static class DocumentValidator
         if (edit.Root is not (OnMembers or Default { Initial: SetObject, Then: null or OnMembers }))
             return Invalid("A document must be an object.");
 
-        foreach (var (path, json) in edit.Expect)
+        foreach (var expected in edit.Expect)
         {
-            if (path.Count > OperationLimits.DepthMax) return TooDeep;
-            budget.Spend(path.Sum(name => name.Length));
-            if (!json.IsEmpty && CheckText(json.Span, pathBytes: 0, ref budget) is { } error) return error;
+            if (Check(expected, ref budget) is { } error) return error;
         }
 
         return Check(edit.Root, depth: 0, pathBytes: 0, ref budget);
+    }
+
+    private static OperationError? Check(Expectation expected, ref OperationBudget budget)
+    {
+        var (path, json) = expected;
+        if (path.Count > OperationLimits.DepthMax) return TooDeep;
+
+        budget.Spend(path.Sum(name => name.Length));
+        if (!path.All(token => IsValid(ElementSelector.Of(token)))) return BadSelector;
+        if (expected.Kind != ExpectationKind.Hash) return json.IsEmpty ? null : CheckText(json.Span, pathBytes: 0, ref budget);
+        return json.Length == Expectation.HashBytes ? null : Invalid($"A hash has {Expectation.HashBytes} bytes.");
     }
 
     /// <summary>Each item stores the names of all objects above it, so <paramref name="pathBytes"/> count for each step.</summary>
@@ -45,7 +56,12 @@ internal static class DocumentValidator
                 return Invalid("A default must be one value.");
             case Append append:
                 budget.Spend(pathBytes);
-                return CheckElements(append, ref budget);
+                return CheckTexts(append.Elements, ref budget);
+            case OnElements inner:
+                budget.Spend(pathBytes);
+                return depth < OperationLimits.DepthMax ? CheckElements(inner, depth, pathBytes + TextPart.NameBytes, ref budget) : TooDeep;
+            case Increment { By: < long.MinValue or > long.MaxValue } or Increment { AtLeast: < long.MinValue or > long.MaxValue }:
+                return Invalid("An increment and its bound must be within 64 bits.");
             case OnMembers inner:
                 budget.Spend(pathBytes);
                 return depth < OperationLimits.DepthMax ? CheckMembers(inner, depth, pathBytes, ref budget) : TooDeep;
@@ -71,9 +87,33 @@ internal static class DocumentValidator
         return null;
     }
 
-    private static OperationError? CheckElements(Append append, ref OperationBudget budget)
+    private static OperationError? CheckElements(OnElements inner, int depth, int pathBytes, ref OperationBudget budget)
     {
-        foreach (var element in append.Elements)
+        foreach (var (selector, step) in inner.Elements)
+        {
+            if (!IsValid(selector)) return BadSelector;
+
+            budget.Spend(selector.Json.Length);
+            if (Check(step, depth + 1, pathBytes, ref budget) is { } error) return error;
+        }
+
+        foreach (var placement in inner.Placements)
+        {
+            ElementSelector?[] selectors = [placement.Moved, placement.After?.Element, placement.Before?.Element];
+            if (!Array.TrueForAll(selectors, IsValid)) return BadSelector;
+
+            budget.Spend(pathBytes + selectors.Sum(selector => selector?.Json.Length ?? 0));
+            if (placement.Moved is null && CheckText(placement.Inserted.Span, pathBytes: 0, ref budget) is { } error) return error;
+        }
+
+        return CheckTexts(inner.Appended, ref budget);
+    }
+
+    private static bool IsValid(ElementSelector? selector) => selector is null or { IsValid: true };
+
+    private static OperationError? CheckTexts(IReadOnlyList<ReadOnlyMemory<byte>> elements, ref OperationBudget budget)
+    {
+        foreach (var element in elements)
         {
             if (CheckText(element.Span, pathBytes: 0, ref budget) is { } error) return error;
         }
@@ -85,8 +125,7 @@ internal static class DocumentValidator
     {
         budget.Spend(pathBytes + text.Length);
         var bytesMax = DocumentType.MemberBytesMax(budget.Limits);
-        if (text.Length > bytesMax)
-            return OperationError.TooLarge($"A value has {text.Length} bytes; at most {bytesMax} are allowed.", DataType.Document);
+        if (text.Length > bytesMax) return DocumentErrors.LargeText(text.Length, bytesMax);
         return DocumentText.IsValid(text) ? null : Invalid($"A value is not compact JSON of at most {OperationLimits.DepthMax} levels.");
     }
 

@@ -12,6 +12,10 @@ internal static class DocumentWire
     // Each level of a document can have a default and the step that follows it.
     private const int NestingMax = 2 * (OperationLimits.DepthMax + 1);
 
+    // An edit begins with one of these if its expectations have kinds. All other edits keep the form that 0.5 reads.
+    private const byte WithKinds = 0x80;
+    private const byte WithKindsAndLocal = 0x81;
+
     private enum Kind : byte
     {
         Set = 1,
@@ -22,26 +26,42 @@ internal static class DocumentWire
         Increment = 6,
         Append = 7,
         Default = 8,
+        SetWhole = 9,
+        AddDecimal = 10,
+        OnElements = 11,
     }
 
     public static void Write(WireWriter writer, EditDocument edit)
     {
+        var hasKinds = edit.IsLocal || edit.Expect.Any(expected => expected.Kind != ExpectationKind.Value);
+        if (hasKinds) writer.WriteByte(edit.IsLocal ? WithKindsAndLocal : WithKinds);
+
         Write(writer, edit.Root);
         writer.WriteCount(edit.Expect.Count);
-        foreach (var (path, json) in edit.Expect)
+        foreach (var expected in edit.Expect)
         {
-            ElementList.Write(writer, path);
-            writer.WritePrefixed(json.Span);
+            if (hasKinds) writer.WriteCount((int)expected.Kind);
+            ElementList.Write(writer, expected.Path);
+            writer.WritePrefixed(expected.Json.Span);
         }
     }
 
     public static EditDocument Read(ref WireReader reader)
     {
+        var ahead = reader;
+        var first = ahead.ReadByte();
+        var hasKinds = first is WithKinds or WithKindsAndLocal;
+        if (hasKinds) reader.ReadByte();
+
         var root = ReadStep(ref reader, nesting: 0);
         var expect = new List<Expectation>();
         for (var left = reader.ReadCount(2); left > 0 && !reader.Failed; left--)
-            expect.Add(new Expectation(ElementList.Read(ref reader), reader.ReadPrefixed().ToArray()));
-        return new EditDocument(root) { Expect = expect };
+        {
+            var kind = hasKinds ? (ExpectationKind)reader.ReadInt((int)ExpectationKind.Hash, "the kind of a guard") : ExpectationKind.Value;
+            expect.Add(new Expectation(ElementList.Read(ref reader), reader.ReadPrefixed().ToArray()) { Kind = kind });
+        }
+
+        return new EditDocument(root) { Expect = expect, IsLocal = first == WithKindsAndLocal };
     }
 
     private static void Write(WireWriter writer, DocumentStep step)
@@ -61,10 +81,24 @@ internal static class DocumentWire
                 }
 
                 break;
+            case OnElements inner:
+                writer.WriteCount(inner.Elements.Count);
+                foreach (var element in inner.Elements)
+                {
+                    StepForms.Selector.Write(writer, element.Selector);
+                    Write(writer, element.Step);
+                }
+
+                StepForms.Placements.Write(writer, inner.Placements);
+                ElementList.Write(writer, inner.Appended);
+                break;
+            case Increment { HasPlaces: true } increment:
+                StepForms.DecimalIncrement.Write(writer, increment);
+                break;
             case Increment increment:
-                writer.WriteSigned(increment.By);
+                writer.WriteSigned(long.CreateSaturating(increment.By));
                 Forms.Flag.Write(writer, increment.AtLeast is not null);
-                if (increment.AtLeast is { } least) writer.WriteSigned(least);
+                if (increment.AtLeast is { } least) writer.WriteSigned(long.CreateSaturating(least));
                 break;
             case Append append:
                 ElementList.Write(writer, append.Elements);
@@ -80,10 +114,13 @@ internal static class DocumentWire
     private static Kind KindOf(DocumentStep step) => step switch
     {
         Set => Kind.Set,
+        SetObject { IsWhole: true } => Kind.SetWhole,
         SetObject => Kind.SetObject,
         Merge => Kind.Merge,
         Enter => Kind.Enter,
         Remove => Kind.Remove,
+        OnElements => Kind.OnElements,
+        Increment { HasPlaces: true } => Kind.AddDecimal,
         Increment => Kind.Increment,
         Append => Kind.Append,
         Default => Kind.Default,
@@ -106,8 +143,19 @@ internal static class DocumentWire
             Kind.Increment => new Increment(reader.ReadSigned()) { AtLeast = Forms.Flag.Read(ref reader) ? reader.ReadSigned() : null },
             Kind.Append => new Append(ElementList.Read(ref reader)),
             Kind.Default => new Default(ReadStep(ref reader, below), Forms.Flag.Read(ref reader) ? ReadStep(ref reader, below) : null),
+            Kind.SetWhole => new SetObject(ReadMembers(ref reader, below)) { IsWhole = true },
+            Kind.AddDecimal => StepForms.DecimalIncrement.Read(ref reader),
+            Kind.OnElements => ReadElements(ref reader, below),
             _ => new Remove(),
         };
+    }
+
+    private static OnElements ReadElements(ref WireReader reader, int nesting)
+    {
+        var elements = new List<ElementStep>();
+        for (var left = reader.ReadCount(3); left > 0 && !reader.Failed; left--)
+            elements.Add(new ElementStep(StepForms.Selector.Read(ref reader), ReadStep(ref reader, nesting)));
+        return new OnElements(elements) { Placements = StepForms.Placements.Read(ref reader), Appended = ElementList.Read(ref reader) };
     }
 
     private static List<MemberStep> ReadMembers(ref WireReader reader, int nesting)

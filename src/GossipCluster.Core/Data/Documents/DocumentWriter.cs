@@ -9,14 +9,77 @@ namespace GossipCluster.Core.Data.Documents;
 /// <summary>Adds the items of a document at the place of the cursor: see <see cref="DocumentPath"/>.</summary>
 internal readonly struct DocumentWriter(OperationStager stager)
 {
+    /// <summary>The size of the longest text.</summary>
+    public int BytesMax => DocumentType.MemberBytesMax(stager.Ids.Limits);
+
+    /// <inheritdoc cref="Creation.Stamp"/>
+    public uint Stamp => DocumentItem.StampOf(stager.Ids.Id?.AsNumber ?? (UInt128)Now);
+
+    public SupersededVersions Superseded => (SupersededVersions)stager.Removes.OwnNotes!;
+
     private KeyCursor Cursor => stager.Cursor;
 
     private long Now => (stager.Context.Now - DateTimeOffset.UnixEpoch).Ticks;
 
-    public void AddVersion(ReadOnlySpan<byte> text, bool isDefault, IReadOnlyList<Creation> owners)
+    /// <summary>Supersedes everything at and below the cursor, to make room for a new value.</summary>
+    /// <param name="isSet">False for a patch or default, which has taken the member for missing, and is followed by further steps.</param>
+    public async Sliced<OperationError?> Clear(bool isSet)
     {
+        await stager.Removes.Remove(isBelow: true);
+
+        // If edits have overtaken their object, a patch or default must not take it for missing.
+        if ((!isSet && Superseded.Unseen.Count > 0) || Superseded.MayUndoLaterWrites()) return DocumentErrors.NeedsState;
+
+        if (!isSet) stager.Removes.HideFields();
+        return null;
+    }
+
+    /// <summary>The size of other texts is checked before the edit runs. That of an object matters only if it becomes one text.</summary>
+    public OperationError? RefuseLarge(ReadOnlyMemory<byte> text) =>
+        text.Length > BytesMax && DocumentText.IsObject(text.Span) ? DocumentErrors.LargeText(text.Length, BytesMax) : null;
+
+    public MemberVersion AddVersion(ReadOnlyMemory<byte> text, bool isDefault, IReadOnlyList<Creation> owners)
+    {
+        var timestamp = isDefault ? -Now : Now;
         using var version = Cursor.Enter(ItemPath.Value);
-        Add(isDefault ? -Now : Now, itemCount: null, owners, text);
+        Add(timestamp, itemCount: null, owners, text.Span);
+        return new MemberVersion(timestamp, text);
+    }
+
+    /// <summary>Hides what a text above has for this place.</summary>
+    public void AddGone(IReadOnlyList<Creation> owners) => AddVersion(text: default, isDefault: false, owners);
+
+    /// <summary>Replaces the text of an array whose elements are all gone. It keeps its time, so a concurrent set still wins.</summary>
+    public void EmptyArray(MemberVersion winner, IReadOnlyList<Creation> owners)
+    {
+        var empty = MemberVersion.EmptyArray.Text.Span;
+        if (winner.Text.Span.SequenceEqual(empty)) return;
+
+        foreach (ref readonly var item in Cursor.Tree.At(DocumentPath.VersionsAt(Cursor.Path)))
+        {
+            if (CountsAsText(item)) Superseded.TakeOnly(ItemEdit.Drop(item), ItemPath.Value);
+        }
+
+        using var version = Cursor.Enter(ItemPath.Value);
+        Add(Math.Max(0, winner.Timestamp + 1), itemCount: null, Superseded.OwnersOfSuccessor(owners), empty);
+    }
+
+    /// <summary>Returns the owners for edits in the text at the cursor: all its versions.</summary>
+    /// <remarks>A remove that has only the edit will supersede these. So it must find their owners too, in the owner item.</remarks>
+    public List<Creation> BeginEditOfText(IReadOnlyList<Creation> owners)
+    {
+        List<Creation> versions = [];
+        foreach (ref readonly var item in Cursor.Tree.At(DocumentPath.VersionsAt(Cursor.Path)))
+        {
+            if (!CountsAsText(item)) continue;
+
+            var version = new DocumentItem(item.Payload);
+            versions.Add(version.CreationAt(new(Cursor.WriterOf(item), item.Counter)));
+            Superseded.Inherit(version);
+        }
+
+        AddOwnerItem(Superseded.OwnersOfSuccessor(owners));
+        return versions;
     }
 
     /// <summary>Ends an object, whose members are the last <paramref name="itemCount"/> items of the delta.</summary>
@@ -29,25 +92,14 @@ internal readonly struct DocumentWriter(OperationStager stager)
     /// <summary>Increments and appends do not name their owners. This one item does it for the whole member.</summary>
     public void AddOwnerItem(IReadOnlyList<Creation> owners)
     {
+        if (owners is []) return;
+
         using var ownerItem = Cursor.Enter(ItemPath.Presence);
+        foreach (ref readonly var earlier in Cursor.Items) Superseded.Inherit(new DocumentItem(earlier.Payload));
+
         stager.Writer.SupersedeAll();
-        DocumentItem.WriteHead(stager.Writer.Payload, id: null, timestamp: 0, itemCount: null, owners);
+        DocumentItem.WriteHead(stager.Writer.Payload, id: null, timestamp: 0, itemCount: null, Superseded.OwnersOfSuccessor(owners));
         stager.Writer.Add();
-    }
-
-    /// <summary>Adds to a member that has this <see cref="DocumentMember.BaseAt">base</see>, or is missing.</summary>
-    public async Sliced<OperationError?> Increment(DocumentStep.Increment increment, MemberVersion? found)
-    {
-        var start = found is { } version ? DocumentText.IntegerOf(version.Text.Span) : 0;
-        if (start is null) return DocumentErrors.NoInteger(Cursor.Path);
-
-        var member = await DocumentMember.Read(Cursor, stager.Slicer);
-        var result = member.Sum + start.Value + increment.By;
-        if (increment.AtLeast is { } least && result < least) return DocumentErrors.TooLittle(Cursor.Path, result, least);
-        if (result < long.MinValue || result > long.MaxValue) return DocumentErrors.Overflow(Cursor.Path);
-
-        using var counter = Cursor.Enter(DocumentPath.Increments);
-        return await new Operation.Increment(increment.By).Stage(stager);
     }
 
     /// <summary>Appends to a member that has this <see cref="DocumentMember.BaseAt">base</see>, or is missing.</summary>
@@ -59,21 +111,34 @@ internal readonly struct DocumentWriter(OperationStager stager)
         byte[] end = [.. Cursor.Path, ItemPath.Element + 1];
         var text = DocumentText.ArrayOf(append.Elements);
         var appendedBytes = Cursor.Tree.BytesBefore(end) - Cursor.Tree.BytesBefore(first);
-        var bytesMax = DocumentType.MemberBytesMax(stager.Ids.Limits);
-        var room = bytesMax - (found?.Text.Length ?? 0) - text.Length;
-        if (appendedBytes > room && appendedBytes - HiddenBytesBelow(first) > room) return DocumentErrors.ArrayFull(Cursor.Path, bytesMax);
+        var room = BytesMax - (found?.Text.Length ?? 0) - text.Length;
+        if (appendedBytes > room && appendedBytes - HiddenBytesBelow(first) > room) return DocumentErrors.ArrayFull(Cursor.Path, BytesMax);
+
+        AddAppend(text, orderBefore: 0);
+        return null;
+    }
+
+    /// <summary>Adds elements behind all appends and behind this order. Returns the id of the first.</summary>
+    public ulong AddAppend(byte[] text, long orderBefore)
+    {
+        var first = DocumentPath.AppendsAt(Cursor.Path);
 
         // The elements go to the end even if this node's clock is behind. The hash orders appends of the same moment.
-        var last = Cursor.Tree.PathBefore(end);
+        var last = Cursor.Tree.PathBefore([.. Cursor.Path, ItemPath.Element + 1]);
         var lastOrder = last.StartsWith(first) ? BinaryPrimitives.ReadInt64BigEndian(last[first.Length..]) : 0;
         Span<byte> position = stackalloc byte[DocumentPath.PositionBytes];
-        BinaryPrimitives.WriteInt64BigEndian(position, Math.Max(Now, unchecked(lastOrder + 1)));
+        BinaryPrimitives.WriteInt64BigEndian(position, Math.Max(Now, unchecked(Math.Max(lastOrder, orderBefore) + 1)));
         XxHash3.Hash(text, position[sizeof(long)..]);
 
         using var elements = Cursor.Enter(ItemPath.Element, position);
         Add(Now, itemCount: null, owners: [], text);
-        return null;
+
+        Span<byte> id = stackalloc byte[stager.Ids.Id is null ? 0 : WriteId.ByteCount];
+        stager.Ids.Id?.CopyTo(id);
+        return ArrayAppend.FirstIdOf(id, position, Now);
     }
+
+    private bool CountsAsText(in ItemView version) => !new DocumentItem(version.Payload).Text.IsEmpty && !Cursor.IsRemoved(version);
 
     /// <summary>The size of the first appends, as far as they are hidden. Those of an expired document are the first.</summary>
     private int HiddenBytesBelow(byte[] appends)

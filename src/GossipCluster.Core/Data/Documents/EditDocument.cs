@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -12,20 +13,39 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
     /// <summary>What must hold before the edit.</summary>
     public IReadOnlyList<Expectation> Expect { get; init; } = [];
 
+    /// <summary>True if its guards need no decision. One primary of the region then checks them (docs/design.md#0086).</summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>True if the edit must decide, inside a <see cref="Operation.Conditional"/>.</summary>
-    public bool HasGuards => Expect.Count > 0 || IsGuarded(Root);
+    public bool MustDecide => !IsLocal && (Expect.Count > 0 || HasBound);
+
+    /// <inheritdoc/>
+    public override Capability? Needs =>
+        IsLocal || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector) || HasStep(Root, NeedsElements)
+            ? Capability.Elements
+            : null;
 
     /// <inheritdoc/>
     public override bool IsRepeatable => false;
 
-    /// <summary>False for a put. Only that can be staged without knowing the document.</summary>
-    internal override bool NeedsState => Root is not DocumentStep.SetObject;
+    /// <summary>False for a put without guards. Only that can be staged without knowing the document.</summary>
+    internal override bool NeedsState => Root is not DocumentStep.SetObject || IsLocal;
 
     internal override bool OnlyRemoves => IsRemoving(Root);
 
     internal override bool FitsFullKey => OnlyRemoves || Root is DocumentStep.SetObject;
 
-    internal override OperationError? RefusalIfPlain => HasGuards ? DocumentValidator.Undecided : null;
+    internal override OperationError? RefusalIfPlain => MustDecide ? DocumentValidator.Undecided : null;
+
+    /// <summary>A member that exists is seldom removed, so its presence is checked by any primary, unless the edit removes.</summary>
+    internal override bool TakesTurns => IsLocal
+        && (Expect.Any(expected => expected.Kind != ExpectationKind.Presence) || HasBound
+            || HasStep(Root, step => step is DocumentStep.Remove));
+
+    /// <summary>After an unknown outcome, a client repeats the edit without its local guards.</summary>
+    internal override Operation ForReceipt => IsLocal ? new EditDocument(Root) : this;
+
+    private bool HasBound => HasStep(Root, step => step is DocumentStep.Increment { AtLeast: not null });
 
     internal override OperationError? Check(int depth, ref OperationBudget budget) => DocumentValidator.Check(this, ref budget);
 
@@ -47,19 +67,29 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
         if (stager.Ids.Id is { } repeated && DocumentNotes.Names(cursor.Tree, cursor.Root, repeated)) return DocumentErrors.NeedsState;
 
         stager.Ids.DropIfNotesAreFull();
-        if (await DocumentRules.In(stager.Settled.Features).Stage(this, stager) is { } refused) return refused;
+        if (await DocumentRules.In(stager.Settled.Features).Stage(this, stager) is { } refused)
+        {
+            var hasFailedLocally = refused.Problem == OperationProblem.GuardFailed && IsLocal && !stager.Decides;
+            return hasFailedLocally ? refused with { Problem = OperationProblem.LocalGuardFailed } : refused;
+        }
+
         if (stager.Ids.Id is not null) receipt!.Add(stager);
         return null;
     }
 
-    private static bool IsGuarded(DocumentStep? step) => step switch
+    private static bool NeedsElements(DocumentStep step) =>
+        step is DocumentStep.OnElements or DocumentStep.SetObject { IsWhole: true } or DocumentStep.Increment { HasPlaces: true };
+
+    private static bool HasStep(DocumentStep? step, Predicate<DocumentStep> isWanted) => step switch
     {
-        DocumentStep.Increment increment => increment.AtLeast is not null,
-        DocumentStep.Default given => IsGuarded(given.Then),
-        DocumentStep.OnMembers inner => inner.Members.Any(member => IsGuarded(member.Step)),
+        null => false,
+        _ when isWanted(step) => true,
+        DocumentStep.Default given => HasStep(given.Then, isWanted),
+        DocumentStep.OnMembers inner => inner.Members.Any(member => HasStep(member.Step, isWanted)),
+        DocumentStep.OnElements inner => inner.Elements.Any(element => HasStep(element.Step, isWanted)),
         _ => false,
     };
 
-    private static bool IsRemoving(DocumentStep step) =>
-        step is DocumentStep.Remove || (step is DocumentStep.Enter enter && enter.Members.All(member => IsRemoving(member.Step)));
+    private static bool IsRemoving(DocumentStep root) => !HasStep(
+        root, step => step is not (DocumentStep.Remove or DocumentStep.Enter or DocumentStep.OnElements { Placements: [], Appended: [] }));
 }

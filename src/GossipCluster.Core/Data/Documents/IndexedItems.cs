@@ -6,47 +6,101 @@ namespace GossipCluster.Core.Data.Documents;
 /// <summary>Finds in the items of a document the values under which one member is indexed.</summary>
 internal sealed class IndexedItems(IndexedMember member, ReplicaTable table, IndexRules rules) : MemberItems
 {
-    private readonly byte[] _plainPlace = PlaceOf(member, canExpire: false);
-    private readonly byte[] _timedPlace = PlaceOf(member, canExpire: true);
+    private readonly byte[][] _fields = Array.ConvertAll(member.Names, FieldOf);
 
     /// <summary>The JSON of all versions and appends, hidden or not. If the member has increments, that of its sums instead.</summary>
     public override List<ReadOnlyMemory<byte>> TextsOf(ItemTree tree, out bool hasIncrements)
     {
-        var place = PlaceIn(tree);
-        List<ReadOnlyMemory<byte>> texts = [];
-        hasIncrements = false;
+        var found = new Found();
+        if (!tree.IsEmpty) AddBelow(tree, [tree.RootByte], depth: 0, found);
+        hasIncrements = found.HasIncrements;
+        return hasIncrements ? SumsOf(tree, found.DepthOfText ?? _fields.Length) : found.Texts;
+    }
+
+    private static byte[] FieldOf(byte[] name)
+    {
+        var path = new ItemPath.Builder();
+        path.EnterField(DocumentPath.Member(name));
+        return path.Bytes.ToArray();
+    }
+
+    /// <summary>The member can be below a marker, in the text of a whole object, or among the edits of that text.</summary>
+    private void AddBelow(ItemTree tree, byte[] place, int depth, Found found)
+    {
+        if (depth == _fields.Length)
+        {
+            if (AddAt(tree, place, found)) AddEditedElements(tree, place, found);
+            return;
+        }
+
+        foreach (ref readonly var item in tree.At(DocumentPath.VersionsAt(place)))
+        {
+            if (MemberVersion.Of(item) is not { IsWholeObject: true } whole) continue;
+
+            found.DepthOfText = Math.Min(found.DepthOfText ?? depth, depth);
+            if (MemberIn(whole.Text, depth) is { IsEmpty: false } text) found.Texts.Add(text);
+        }
+
+        foreach (var part in DocumentPath.EditedParts(tree, place)) AddBelow(tree, [.. part, .. _fields[depth]], depth + 1, found);
+        AddBelow(tree, [.. place, .. _fields[depth]], depth + 1, found);
+    }
+
+    private void AddEditedElements(ItemTree tree, byte[] place, Found found)
+    {
+        foreach (var part in DocumentPath.EditedParts(tree, place))
+        {
+            if (TextPart.At(part, place.Length) is { IsRank: false }) AddAt(tree, part, found);
+        }
+    }
+
+    /// <summary>Returns true if the place has further places below it.</summary>
+    private bool AddAt(ItemTree tree, byte[] place, Found found)
+    {
         foreach (ref readonly var item in tree.Below(place))
         {
             var below = item.Path[place.Length..];
-            hasIncrements = below is [ItemPath.Field, (byte)DataType.Counter, ..];
-            if (below[0] >= ItemPath.Field || texts.Count > ValuesMax) break;
-            if (rules.Indexes(item, tree) && MemberVersion.Of(item).Text is { IsEmpty: false } text) texts.Add(text);
+            found.HasIncrements |= below is [ItemPath.Field, (byte)DataType.Counter, ..];
+            if (below[0] >= ItemPath.Field) return true;
+            if (found.Texts.Count > ValuesMax) break;
+            if (rules.Indexes(item, tree) && MemberVersion.Of(item).Text is { IsEmpty: false } text) found.Texts.Add(text);
         }
 
-        return hasIncrements ? SumsOf(tree, place) : texts;
+        return false;
     }
 
     /// <summary>What this replica shows, and what it will show each time that some of the member's items have expired.</summary>
-    private List<ReadOnlyMemory<byte>> SumsOf(ItemTree tree, byte[] place)
+    private List<ReadOnlyMemory<byte>> SumsOf(ItemTree tree, int depth)
     {
+        byte[] place = [tree.RootByte, .. _fields.Take(depth).SelectMany(field => field)];
         List<ReadOnlyMemory<byte>> texts = [];
         for (var now = 0L; now < Lifespan.Never;)
         {
             var walk = new SumWalk(tree, table, KeyNotes.Of(tree, table, now), place);
-            if (walk.Read() is { IsEmpty: false } text) texts.Add(text);
+            if (MemberIn(walk.Read(), depth) is { IsEmpty: false } text) texts.Add(text);
             now = Math.Max(now + 1, walk.ValidUntil);
         }
 
         return texts;
     }
 
-    private byte[] PlaceIn(ItemTree tree) => !tree.IsEmpty && ItemPath.IsTimed(tree.RootByte) ? _timedPlace : _plainPlace;
-
-    private static byte[] PlaceOf(IndexedMember member, bool canExpire)
+    private ReadOnlyMemory<byte> MemberIn(ReadOnlyMemory<byte> json, int depth)
     {
-        var path = new ItemPath.Builder();
-        path.Start(ItemPath.RootOf(DataType.Document, canExpire));
-        foreach (var name in member.Names) path.EnterField(DocumentPath.Member(name));
-        return path.Bytes.ToArray();
+        foreach (var name in member.Names.Skip(depth))
+        {
+            if (!DocumentText.IsObject(json.Span)) return default;
+            json = DocumentText.PartsOf(json).Find(part => part.Name.Span.SequenceEqual(name)).Text;
+        }
+
+        return json;
+    }
+
+    private sealed class Found
+    {
+        public List<ReadOnlyMemory<byte>> Texts { get; } = [];
+
+        public bool HasIncrements { get; set; }
+
+        /// <summary>How many names lead to the outermost whole object around the member; null if there is none.</summary>
+        public int? DepthOfText { get; set; }
     }
 }

@@ -4,7 +4,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>Finds the items of a document that are below a place without a marker. No reader sees them (docs/design.md#0078).</summary>
+/// <summary>Finds the items of a document whose object or text is gone. No reader sees them (docs/design.md#0078).</summary>
 internal sealed class Orphans : ISweeper
 {
     public static bool HasMarker(ItemTree tree, ReadOnlySpan<byte> place)
@@ -17,19 +17,20 @@ internal sealed class Orphans : ISweeper
         return false;
     }
 
-    /// <summary>True if the edits that have led to this document add an orphan, or remove the last marker above an item.</summary>
+    /// <summary>True if the edits that have led to this document may have left an orphan.</summary>
+    /// <remarks>Every edit of a text counts, so that no commit has to parse that text. The sweep does it once for many edits.</remarks>
     public bool AreLeftBy(ReadOnlySpan<ItemEdit> edits, ItemTree tree)
     {
         ReadOnlySpan<byte> known = [];
         foreach (ref readonly var edit in edits)
         {
-            if (edit.IsAdd ? LacksParent(tree, edit.Path.Span, ref known) : WasLastMarker(edit, tree)) return true;
+            if (edit.IsAdd ? LacksParent(tree, edit.Path.Span, ref known) : WasLastMarker(edit, tree) || HeldEdits(edit, tree)) return true;
         }
 
         return false;
     }
 
-    /// <summary>True if an item in a slice of this document has no marker directly above it.</summary>
+    /// <summary>True if an item in a slice of this document edits a text, or has no marker directly above it.</summary>
     public bool AreIn(ItemTree slice, ItemTree tree)
     {
         ReadOnlySpan<byte> known = [];
@@ -46,13 +47,14 @@ internal sealed class Orphans : ISweeper
     {
         var rules = DocumentRules.In(settled.Features);
         var parents = new Parents(tree, rules);
+        var parts = new HeldParts(tree);
         List<(int Slot, long Counter)> dots = [];
         var mustWait = false;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
             {
-                if (parents.Keep(item.PathMemory)) continue;
+                if (parents.Keep(item.PathMemory) && parts.Keep(item.PathMemory)) continue;
                 dots.Add((item.Slot, item.Counter));
                 mustWait |= !rules.MaySweep(settled.CompleteSince.Contains(table[item.Slot], item.Counter));
             }
@@ -65,6 +67,8 @@ internal sealed class Orphans : ISweeper
 
     private static bool LacksParent(ItemTree tree, ReadOnlySpan<byte> path, ref ReadOnlySpan<byte> known)
     {
+        if (!DocumentPath.HolderOf(path).IsEmpty) return true;
+
         var parent = DocumentPath.ParentOf(path);
         if (parent.IsEmpty || parent.SequenceEqual(known)) return false;
 
@@ -79,6 +83,16 @@ internal sealed class Orphans : ISweeper
         return !HasMarker(tree, path[..^1]) && tree.Below(DocumentPath.MembersOf(path[..^1])).MoveNext();
     }
 
+    private static bool HeldEdits(in ItemEdit dropped, ItemTree tree)
+    {
+        var path = dropped.Path.Span;
+        if (!DocumentPath.IsVersion(path) && !DocumentPath.IsAppend(path)) return false;
+
+        var text = new DocumentItem(dropped.Content).Text;
+        var hasParts = DocumentText.IsArray(text) || DocumentText.IsObject(text);
+        return hasParts && DocumentPath.EditedParts(tree, [.. DocumentPath.PlaceOf(path)]).Any();
+    }
+
     /// <summary>Remembers its last answer, because the members of an object follow each other.</summary>
     private sealed class Parents(ItemTree tree, DocumentRules rules)
     {
@@ -87,7 +101,10 @@ internal sealed class Orphans : ISweeper
 
         public bool Keep(ReadOnlyMemory<byte> path)
         {
-            var parent = DocumentPath.ParentOf(path.Span);
+            var outsideTexts = path.Span;
+            while (DocumentPath.HolderOf(outsideTexts) is { IsEmpty: false } holder) outsideTexts = holder;
+
+            var parent = DocumentPath.ParentOf(outsideTexts);
             if (parent.SequenceEqual(_lastParent.Span)) return _isLastKept;
 
             _lastParent = path[..parent.Length];

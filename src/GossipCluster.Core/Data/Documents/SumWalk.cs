@@ -4,7 +4,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>Computes what a member with increments shows at one time. If it is an object, its members are left out.</summary>
+/// <summary>Computes what a member with increments shows at one time.</summary>
 internal sealed class SumWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes, byte[] place) : KeyWalk(tree, table, notes)
 {
     private readonly DocumentBuilder _member = new();
@@ -19,7 +19,7 @@ internal sealed class SumWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes
         return _member.ToJson(Slicer.Unlimited).GetResult();
     }
 
-    protected override bool EndsAt(ReadOnlySpan<byte> path) => !path.StartsWith(place) || DocumentPath.EndOfMember(path, place.Length) > 0;
+    protected override bool EndsAt(ReadOnlySpan<byte> path) => !path.StartsWith(place) || !ItemPath.IsOfValue(path);
 
     protected override void Take(in ItemView item)
     {

@@ -52,14 +52,42 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
             _ids.Add(WriteId.NumberOf(version.Id));
         }
 
-        var isAtCursor = item.Path.Length == _cursor.Path.Length + 1;
+        var ownersStay = DocumentPath.PlaceOfOwners(item.Path).Length < _cursor.Path.Length;
         foreach (var owner in version.Owners)
         {
-            if (isAtCursor) _inherited.Add(owner);
+            if (ownersStay) _inherited.Add(owner);
             else _removed.Add(owner);
         }
 
         return true;
+    }
+
+    /// <summary>Supersedes one version or append at the cursor. What its write has done below that place still counts.</summary>
+    public void TakeOnly(in ItemEdit item, byte node)
+    {
+        delta.Supersede(item.Slot, item.Counter);
+        delta.EndGroup(item.Path.Span, isBelow: false);
+
+        var content = new DocumentItem(item.Content);
+        Inherit(content);
+        if (content.Id.IsEmpty || stager.Settled.IsSettled(content.Id)) return;
+
+        AddNote(DocumentNotes.SupersededPath([.. Place, node], content.Id), WriteId.NumberOf(content.Id));
+    }
+
+    /// <summary>Adds the owners of an item to the next <see cref="OwnersOfSuccessor"/>.</summary>
+    public void Inherit(in DocumentItem item)
+    {
+        foreach (var owner in item.Owners) _inherited.Add(owner);
+    }
+
+    /// <summary>A replica that lacks the past may also lack the receipt of a first attempt.</summary>
+    public bool MayUndoLaterWrites()
+    {
+        if (stager.Ids.Id is not { } id || (stager.Context.MayRemove && Unseen.Count == 0)) return false;
+
+        var stamp = DocumentItem.StampOf(id.AsNumber);
+        return NewestMadeAt > id.MadeAt || Unseen.Exists(creation => creation.Stamp == stamp);
     }
 
     /// <summary>Supersedes the objects that have lost an edited member, and notes the writes that may be repeated elsewhere.</summary>

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -35,6 +36,9 @@ public abstract partial record Operation
 
         /// <inheritdoc/>
         public override bool IsRepeatable => Inner is null;
+
+        /// <inheritdoc/>
+        public override Capability? Needs => Inner?.Needs;
 
         /// <summary>True if a condition needs the whole value.</summary>
         internal bool ComparesValue => IfMatch?.Contains(ValueTag.Any) == false || IfNoneMatch?.Contains(ValueTag.Any) == false;

@@ -1,4 +1,5 @@
 using System.Text;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -28,6 +29,15 @@ public abstract partial record Operation
 
     /// <summary>True if the operation removes something that was observed. Only then does the client's context matter.</summary>
     public virtual bool Removes => false;
+
+    /// <summary>What all members must be able to do before the operation may run; null if the previous release can run it.</summary>
+    public virtual Capability? Needs => null;
+
+    /// <summary>True if it depends on the value without deciding. The first reachable primary runs such writes one by one.</summary>
+    internal virtual bool TakesTurns => false;
+
+    /// <summary>What a retry must have in common with the first attempt: see <see cref="WriteReceipt"/>.</summary>
+    internal virtual Operation ForReceipt => this;
 
     /// <summary>What the operation takes from a limit; 0 for all other operations.</summary>
     internal virtual long Takes => 0;

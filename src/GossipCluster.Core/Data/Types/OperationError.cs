@@ -47,7 +47,7 @@ public enum OperationProblem
     /// <summary>A decrement of a limit is greater than the whole stock, with the rights of unreachable nodes.</summary>
     SoldOut,
 
-    /// <summary>Some members could not read what the write would store. Only nodes of 0.5 say so.</summary>
+    /// <summary>Some members could not read what the write would store.</summary>
     OlderNodes,
 
     /// <summary>The key does not meet a condition of <see cref="Operation.Conditional"/>.</summary>
@@ -59,11 +59,14 @@ public enum OperationProblem
     /// <summary>An edit goes into a member of a document that is no object.</summary>
     NoParent,
 
-    /// <summary>An increment of a member that is no integer, or an append to one that is no array.</summary>
+    /// <summary>An increment of a member that is no number, or an append to one that is no array.</summary>
     WrongKind,
 
     /// <summary>A value does not meet an expectation or a lower bound of an edit.</summary>
     GuardFailed,
+
+    /// <summary>The same without a decision. An earlier attempt of the write may have taken effect on another node.</summary>
+    LocalGuardFailed,
 }
 
 /// <summary>Says why an operation was refused.</summary>

@@ -40,7 +40,7 @@ internal sealed class OperationStager
 
     public KeyCursor Cursor { get; }
 
-    /// <summary>The bytes that the expectations of all edits so far have read.</summary>
+    /// <summary>The bytes that the guards and selectors of all edits so far have read.</summary>
     public long GuardBytes { get; set; }
 
     public ItemWriter Writer { get; }
@@ -61,6 +61,9 @@ internal sealed class OperationStager
 
     /// <summary>The data type of the key.</summary>
     public DataType Type { get; private set; }
+
+    /// <summary>True if the write is part of a decision.</summary>
+    public bool Decides { get; private set; }
 
     public ref readonly WriteContext Context => ref _context;
 
@@ -110,8 +113,9 @@ internal sealed class OperationStager
         var root = tree.IsEmpty ? ItemPath.RootOf(type, canExpire: timeToLive.Default is not null) : tree.RootByte;
         Cursor.Start(tree, notes ?? KeyNotes.Of(tree, _table, now), root, self);
         Writer.Start(_expiry.Start(type, timeToLive, now, deletesLimit));
-        Ids.Start(operation is Operation.Conditional ? null : context.Id);
-        if (operation is Operation.Conditional) return operation.Stage(this);
+        Decides = operation is Operation.Conditional;
+        Ids.Start(Decides ? null : context.Id);
+        if (Decides) return operation.Stage(this);
         var isNoted = operation is not (Operation.ChangeLimit or Operation.Increment) && Ids.IsNoted();
         return isNoted ? RefuseOtherThanNoted(operation) : Stage(operation);
     }

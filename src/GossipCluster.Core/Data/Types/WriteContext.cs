@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Types;
@@ -35,4 +36,12 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
 
     /// <summary>True if a key or field shall exist only while it has content, as in Redis.</summary>
     internal bool OmitsPresence { get; init; }
+
+    /// <summary>True for a key of an atomic bucket, which has no concurrent writes.</summary>
+    internal bool IsAtomic { get; init; }
+
+    /// <summary>Says whether a member lacks a capability; null if none does.</summary>
+    internal Predicate<Capability>? HasMemberWithout { get; init; }
+
+    internal bool AllNodesHave(Capability capability) => HasMemberWithout?.Invoke(capability) != true;
 }

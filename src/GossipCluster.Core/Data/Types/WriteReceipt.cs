@@ -13,7 +13,7 @@ internal sealed class WriteReceipt
     public WriteReceipt(WriteId id, Operation change)
     {
         var form = new WireWriter();
-        OperationWire.Write(form, change);
+        OperationWire.Write(form, change.ForReceipt);
         id.CopyTo(_bytes);
         XxHash3.Hash(form.Written, _bytes.AsSpan(WriteId.ByteCount));
     }

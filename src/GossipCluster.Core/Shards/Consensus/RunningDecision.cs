@@ -40,6 +40,8 @@ internal sealed class RunningDecision(
 
     public override bool Decides => true;
 
+    public override bool RunsHere => _submitted is not null;
+
     public override bool MayWait => Patience > TimeSpan.Zero;
 
     public override TimeSpan NextDeadline => _awaitsRegion ? TimeSpan.MaxValue : _retryAt < EndsAt ? _retryAt : EndsAt;

@@ -121,7 +121,8 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
         }
 
         var self = candidates.Self & ~_tried;
-        if ((self & candidates.Primaries) != 0) return Stage();
+        var mayCoordinate = !options.PrefersFirstPrimary || options.Forwarded || self == Candidates.FirstOf(NextPrimary | self);
+        if ((self & candidates.Primaries) != 0 && mayCoordinate) return Stage();
         if (options.Forwarded) return StageForAnother(self);
         if (NextPrimary != 0) return Forward(NextPrimary, now);
         if (options.NeedsState || _primaryIsBusy) return GiveUp(NoCoordinatorReason.NoPrimaryReachable);

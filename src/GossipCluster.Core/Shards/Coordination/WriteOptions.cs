@@ -35,6 +35,10 @@ public readonly record struct WriteOptions
     /// <value>Default: false, which is always safe: if the coordinator is lost, the client has to retry.</value>
     public bool Repeatable { get; init; }
 
+    /// <summary>The first reachable primary coordinates, even if this node is a primary too.</summary>
+    /// <value>Default: false, which saves a round trip.</value>
+    public bool PrefersFirstPrimary { get; init; }
+
     /// <summary>Another node forwarded the operation to this one. It is coordinated here or refused, never forwarded again.</summary>
     /// <value>Default: false. Prevents two nodes with different rings from forwarding an operation to each other.</value>
     public bool Forwarded { get; init; }

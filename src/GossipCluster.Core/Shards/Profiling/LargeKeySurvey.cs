@@ -60,7 +60,7 @@ internal sealed class LargeKeySurvey(Replica replica, Key key)
         foreach (ref readonly var item in slice)
         {
             if (!ItemPath.IsOfValue(item.Path)) return;
-            if (DocumentPath.IsVersion(item.Path)) _memberCount++;
+            if (DocumentPath.IsVersion(item.Path) && DocumentPath.HolderOf(item.Path).IsEmpty) _memberCount++;
             if (isFirst || item.ByteCount >= SliceBytes) MeasureMember(DocumentPath.PlaceOf(item.Path));
             isFirst = false;
         }

@@ -122,6 +122,9 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
     /// <summary>True if a majority must agree.</summary>
     public virtual bool Decides => false;
 
+    /// <summary>For a request that was admitted: true while this node may still change the key for it.</summary>
+    public virtual bool RunsHere => Phase is RequestPhase.Admitting or RequestPhase.Staging;
+
     /// <summary>True if the client wants it to wait for a change. Its time then says nothing about the load of the node.</summary>
     public virtual bool MayWait => false;
 
@@ -285,6 +288,7 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
             Id = Id,
             AcceptsUnseen = Prerequisite.IsWaived,
             TimeToLive = Command.TimeToLive,
+            IsAtomic = Key.IsAtomic,
             IsValidated = Origin is null,
             NeedsMoreThanMajority = NeedsMoreThanMajority,
         };

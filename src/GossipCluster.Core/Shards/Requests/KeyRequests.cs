@@ -143,6 +143,9 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     private static bool IsRepeatable(WriteCommand command) =>
         command.Operation.IsRepeatable || (command.Id is not null && !NeedsState(command));
 
+    private static WriteReply.Refused NeedsUpgrade(DataType type) => new(new OperationError(
+        OperationProblem.OlderNodes, "Nothing was changed: older nodes could not read this write. Finish the upgrade first.", type));
+
     private static bool NeedsState(WriteCommand command) => command.Operation.NeedsState
         || (command.Operation.Removes && (command.Observed is null || TypeDefinition.Of(command.Type).WritesAfterBarrier));
 
@@ -198,6 +201,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     {
         var invalid = OperationValidator.Check(command.Type, command.Operation, shard.Options.Replica.Limits);
         if (invalid is not null) return new WriteReply.Refused(invalid);
+        if (command.Operation.Needs is { } needed && shard.View.HasMemberWithout(needed)) return NeedsUpgrade(command.Type);
         foreach (var admission in parts.Admissions)
         {
             if (admission.Refuse(command) is { } refusal) return refusal;

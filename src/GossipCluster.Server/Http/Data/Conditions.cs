@@ -62,7 +62,7 @@ internal readonly record struct Conditions(IReadOnlyList<ulong>? IfMatch, IReadO
     /// <summary>Makes a write decide if it has conditions or guards, or if the request or its bucket asks for that.</summary>
     public WriteCommand ApplyTo(WriteCommand write, bool decides)
     {
-        var hasGuards = write.Operation is EditDocument { HasGuards: true };
+        var hasGuards = write.Operation is EditDocument { MustDecide: true };
         if (!decides && !hasGuards && IfMatch is null && IfNoneMatch is null) return write;
 
         var conditional = new Operation.Conditional(write.Operation) { IfMatch = IfMatch, IfNoneMatch = IfNoneMatch };

@@ -19,7 +19,7 @@ internal sealed class DocumentModel
             case DocumentStep.Set set:
                 return JsonNode.Parse(set.Json.Span);
             case DocumentStep.Increment increment:
-                return ((long?)before ?? 0) + increment.By;
+                return ((long?)before ?? 0) + (long)increment.By;
             case DocumentStep.Append append:
                 var array = before?.DeepClone().AsArray() ?? [];
                 foreach (var element in append.Elements) array.Add(JsonNode.Parse(element.Span));

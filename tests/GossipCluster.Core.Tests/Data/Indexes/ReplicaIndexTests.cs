@@ -69,6 +69,23 @@ public sealed class ReplicaIndexTests
     }
 
     [Fact]
+    public void An_index_follows_the_edits_of_elements_in_a_whole_object()
+    {
+        var index = Declare();
+        index.BuildStep(_replica.Durable.Keys);
+
+        Write("a", DocumentSteps.Whole("{'v':[1,2]}"));
+        Assert.Equal(["a"], KeysWith(index, "1"));
+
+        Write("a", DocumentSteps.Edit("/v/~=1", DocumentSteps.Set("7")).Root);
+        Assert.Equal(["a"], KeysWith(index, "7"));
+
+        Write("a", DocumentSteps.Edit("/v/~=2", DocumentSteps.Increment(.25m)).Root);
+        Assert.Equal(["a"], KeysWith(index, "2.25"));
+        Assert.Equal(2, index.Entries.Count);
+    }
+
+    [Fact]
     public void A_version_that_outlives_its_own_time_gives_a_sum_only_for_each_end()
     {
         var copies = new DocumentCopies();

@@ -1,5 +1,5 @@
+using System.Buffers;
 using System.Diagnostics;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using GossipCluster.Client.Edits;
 using GossipCluster.Core.Data.Documents;
@@ -8,20 +8,25 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Node.Http.Data.Types;
 
-/// <summary>Reads one operation on a document, and arranges its changes as a tree of steps.</summary>
+/// <summary>Reads one operation on a document.</summary>
 internal sealed class DocumentEdit : EditReader<OperationParser>
 {
-    private readonly List<Change> _changes = [];
+    private static readonly Placement EmptyEntry = new();
+
+    private readonly StepTree _steps = new();
+    private readonly List<Placement> _placements = [];
     private readonly List<Expectation> _expected = [];
     private JsonPointer _place;
+    private Placement _entry = EmptyEntry;
+    private bool _isLocal;
 
     public Operation Read(ref OperationParser parser)
     {
         parser.BeginObject(DataType.Document);
         ReadParts(ref parser);
-        SortDisjoint(ref parser);
+        if (!parser.HasFailed && _steps.Sort() is { } overlap) parser.Fail(overlap);
         if (parser.HasFailed) return Operation.Delete.Instance;
-        return new EditDocument(StepOf(CollectionsMarshal.AsSpan(_changes), level: 0)) { Expect = _expected };
+        return new EditDocument(_steps.Root()) { Expect = _expected, IsLocal = _isLocal };
     }
 
     protected override void TakeRoot() => _place = JsonPointer.Root;
@@ -30,22 +35,29 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
 
     protected override void TakeStep(ref OperationParser json, EditPart part)
     {
-        var names = _place.Names;
-        if (part.Kind == EditKind.Expect) _expected.Add(new Expectation(names, DocumentValues.ReadText(ref json, names.Length)));
-        else if (part.Kind == EditKind.ExpectMissing) _expected.Add(new Expectation(names, Json: default));
-        else if (part.Kind > EditKind.ExpectMissing) json.Fail(DocumentRefusals.BadEdit($"this node does not run {part.Name}"));
-        else Add(ref json, ReadStep(ref json, part.Kind, names.Length));
+        if (part.Kind == EditKind.Local) _isLocal = true;
+        else if (part.Kind == EditKind.Arrange) AddPlacements(ref json);
+        else if (EditGrammar.IsGuard(part.Kind)) _expected.Add(ReadGuard(ref json, part.Kind));
+        else Add(ref json, ReadStep(ref json, part.Kind, _place.Names.Length));
     }
 
-    protected override void TakeIncrement(ref OperationParser json, EditPart part, decimal by, decimal? atLeast)
+    protected override void TakeIncrement(ref OperationParser json, EditPart part, decimal by, decimal? atLeast) =>
+        Add(ref json, new DocumentStep.Increment(by) { AtLeast = atLeast });
+
+    protected override void TakeEntryMember(ref OperationParser json, EntryMembers member) => _entry = member switch
     {
-        if (by.Scale > 0 || atLeast?.Scale > 0) TakeFault(ref json, part, EditFault.BadAmount);
-        else Add(ref json, new DocumentStep.Increment((long)by) { AtLeast = (long?)atLeast });
+        EntryMembers.Insert => _entry with { Inserted = DocumentValues.ReadText(ref json, _place.Names.Length + 1) },
+        EntryMembers.Move => _entry with { Moved = ReadSelector(ref json) },
+        EntryMembers.After => _entry with { After = new(ReadSelector(ref json)) },
+        _ => _entry with { Before = new(ReadSelector(ref json)) },
+    };
+
+    protected override void TakeEntry(ref OperationParser json)
+    {
+        json.Count();
+        _placements.Add(_entry);
+        _entry = EmptyEntry;
     }
-
-    protected override void TakeEntryMember(ref OperationParser json, EntryMembers member) => TakeEntry(ref json);
-
-    protected override void TakeEntry(ref OperationParser json) => json.Fail(DocumentRefusals.BadEdit("this node does not run arrange"));
 
     protected override void TakeUnknown(ref OperationParser json, scoped ReadOnlySpan<byte> name)
     {
@@ -60,12 +72,15 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
     private static DocumentStep ReadStep(ref OperationParser parser, EditKind kind, int depth) => kind switch
     {
         EditKind.Put or EditKind.Set => DocumentValues.ReadStep(ref parser, depth, isPatch: false),
+        EditKind.Replace => AsWhole(DocumentValues.ReadStep(ref parser, depth, isPatch: false)),
         EditKind.Patch => DocumentValues.ReadStep(ref parser, depth, isPatch: true),
         EditKind.Default => new DocumentStep.Default(DocumentValues.ReadStep(ref parser, depth, isPatch: false), Then: null),
         EditKind.Remove => new DocumentStep.Remove(),
         EditKind.Append => new DocumentStep.Append(ReadElements(ref parser, depth)),
         _ => throw new UnreachableException($"No step for {kind}."),
     };
+
+    private static DocumentStep AsWhole(DocumentStep value) => value is DocumentStep.SetObject set ? set with { IsWhole = true } : value;
 
     private static List<ReadOnlyMemory<byte>> ReadElements(ref OperationParser parser, int depth)
     {
@@ -80,61 +95,37 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         return elements;
     }
 
-    /// <summary>The step for sorted changes whose pointers are equal up to this level.</summary>
-    private static DocumentStep StepOf(ReadOnlySpan<Change> changes, int level)
+    private static ReadOnlyMemory<byte> ReadHash(ref OperationParser parser)
     {
-        if (changes is [var first, .. var later] && first.Place.Names.Length == level)
-        {
-            if (later.IsEmpty) return first.Step;
+        var hash = new byte[Expectation.HashBytes];
+        var digits = parser.Token == JsonTokenType.String ? parser.Text().Span : default;
+        var isHash = digits.Length == 2 * hash.Length && Convert.FromHexString(digits, hash, out _, out _) == OperationStatus.Done;
+        if (!isHash) parser.Fail(DocumentRefusals.BadHash);
+        return hash;
+    }
 
-            var given = (DocumentStep.Default)first.Step;
-            return given with { Then = StepOf(later, level) };
-        }
+    private static ElementSelector? ReadSelector(ref OperationParser parser) =>
+        parser.Token == JsonTokenType.Null ? null : JsonPointer.ReadSelector(ref parser, parser.Text());
 
-        List<MemberStep> members = [];
-        while (!changes.IsEmpty)
-        {
-            var name = changes[0].Place.Names[level];
-            var count = 1;
-            while (count < changes.Length && changes[count].Place.Names[level].Span.SequenceEqual(name.Span)) count++;
-            members.Add(new MemberStep(name, StepOf(changes[..count], level + 1)));
-            changes = changes[count..];
-        }
+    private Expectation ReadGuard(ref OperationParser parser, EditKind kind) => kind switch
+    {
+        EditKind.Expect => new Expectation(_place.Names, DocumentValues.ReadText(ref parser, _place.Names.Length)),
+        EditKind.ExpectMissing => new Expectation(_place.Names, Json: default),
+        EditKind.ExpectPresent => new Expectation(_place.Names, Json: default) { Kind = ExpectationKind.Presence },
+        EditKind.ExpectHash => new Expectation(_place.Names, ReadHash(ref parser)) { Kind = ExpectationKind.Hash },
+        _ => throw new UnreachableException($"No guard for {kind}."),
+    };
 
-        return new DocumentStep.Enter(members);
+    private void AddPlacements(ref OperationParser parser)
+    {
+        DocumentValues.CheckDepth(ref parser, _place.Names.Length);
+        Add(ref parser, new DocumentStep.OnElements([]) { Placements = [.. _placements] });
+        _placements.Clear();
     }
 
     private void Add(ref OperationParser parser, DocumentStep step)
     {
         if (_place.Names is [] && step is not (DocumentStep.OnMembers or DocumentStep.Default)) parser.Fail(DocumentRefusals.NoMember);
-        _changes.Add(new Change(_place, step));
-    }
-
-    private void SortDisjoint(ref OperationParser parser)
-    {
-        _changes.Sort(Change.Compare);
-        for (var i = 1; i < _changes.Count && !parser.HasFailed; i++)
-        {
-            var before = _changes[i - 1];
-            if (before.Allows(_changes[i])) continue;
-
-            var isWhole = before is { Place.Names: [], IsDefault: false };
-            parser.Fail(isWhole ? DocumentRefusals.NotAlone : DocumentRefusals.Overlap(before.Place, _changes[i].Place));
-        }
-    }
-
-    private readonly record struct Change(JsonPointer Place, DocumentStep Step)
-    {
-        public bool IsDefault => Step is DocumentStep.Default;
-
-        /// <summary>By pointer. A default comes before the change at its place.</summary>
-        public static int Compare(Change one, Change other)
-        {
-            var order = JsonPointer.Compare(one.Place, other.Place);
-            return order != 0 ? order : other.IsDefault.CompareTo(one.IsDefault);
-        }
-
-        /// <summary>Only a default can be followed by changes at or below its place.</summary>
-        public bool Allows(Change next) => IsDefault ? Compare(this, next) != 0 : !Place.Overlaps(next.Place);
+        _steps.Add(_place, step);
     }
 }

@@ -16,6 +16,7 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
     [
         ("edit", """{"set":{"/address/zip":"123"},"remove":["/note"],"increment":{"/views":1},"append":{"/tags":["new"]}}"""),
         ("edit with guards", """{"increment":{"/stock":{"by":-2,"at_least":0}},"expect":{"/state":"on sale"}}"""),
+        ("edit of elements", """{"increment":{"/lines/~={\"id\":7}/count":1},"remove":["/tags/~=\"new\""]}"""),
         ("put", """{"put":{"customer":"ann"}}"""),
     ];
 
@@ -44,7 +45,7 @@ internal sealed class DocumentJson() : TypeJson(DataType.Document, "document")
             {
                 // A name with escapes may be that of any part.
                 var shape = EditGrammar.Find(reader.ValueSpan)?.Shape;
-                hasElements = reader.ValueIsEscaped || shape == EditShape.Elements;
+                hasElements = reader.ValueIsEscaped || shape is EditShape.Elements or EditShape.Entries;
                 hasPointers = shape != EditShape.Document;
             }
             else if (isName)

@@ -18,6 +18,8 @@ internal static class DocumentRefusals
     public static Refusal NotAlone { get; } =
         BadEdit("a put or patch changes the whole document, so it cannot be combined with other changes");
 
+    public static Refusal BadHash { get; } = BadEdit($"expect_hash takes {2 * EditGrammar.HashBytes} hexadecimal digits for each pointer");
+
     public static Refusal NoMember { get; } =
         new(400, "bad-pointer", "The empty pointer names the whole document. Name a member, such as \"/views\".");
 
@@ -28,7 +30,9 @@ internal static class DocumentRefusals
         EditFault.NoObject => $"{part.Name} takes an object whose names are pointers",
         EditFault.NoArray or EditFault.NoPointer => $"{part.Name} takes an array of pointers",
         EditFault.NoElements => $"{part.Name} takes an array of new elements for each pointer",
-        _ => """an increment is a 64-bit integer, or an object such as {"by":-2,"at_least":0}""",
+        EditFault.NoFlag => $"{part.Name} takes true or false",
+        EditFault.BadEntry => $$"""{{part.Name}} takes an array for each pointer, with entries such as {"move":"~=7","after":null}""",
+        _ => """an increment is a number within 64 bits and 28 digits, or an object such as {"by":-2,"at_least":0}""",
     });
 
     public static Refusal UnknownPart(ReadOnlySpan<byte> name) =>
@@ -42,6 +46,12 @@ internal static class DocumentRefusals
 
     public static Refusal BadPointer(ReadOnlySpan<byte> pointer) => new(
         400, "bad-pointer", $"{Quote(pointer)} is no JSON pointer. Put / before each name. In a name, write ~0 for ~ and ~1 for /.");
+
+    public static Refusal BadMatch(ReadOnlySpan<byte> token) => new(
+        400, "bad-pointer", $$"""{{Quote(token)}} is no match. Write ~= and JSON, as in ~="new", ~="new"#2 or ~={"id":7}.""");
+
+    public static Refusal Contradiction(JsonPointer one, JsonPointer other) => new(
+        400, "bad-pointer", $"The pointers {Quote(one.Text.Span)} and {Quote(other.Text.Span)} take one value for an object and an array.");
 
     public static Refusal Overlap(JsonPointer one, JsonPointer other) => new(
         400, "bad-pointer", $"The pointers {Quote(one.Text.Span)} and {Quote(other.Text.Span)} overlap. Change each member only once.");

@@ -1,10 +1,12 @@
+using GossipCluster.Client.Edits;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Node.Http.Data.Types;
 
-/// <summary>A place in a document (RFC 6901).</summary>
+/// <summary>A place in a document (RFC 6901). A token that begins with <c>~=</c> names an element by its content.</summary>
 /// <param name="Text">The pointer as the client wrote it.</param>
-/// <param name="Names">The members from the root to the place, without escapes.</param>
+/// <param name="Names">The members and <see cref="ElementSelector">selectors</see> from the root to the place, without escapes.</param>
 internal readonly record struct JsonPointer(ReadOnlyMemory<byte> Text, ReadOnlyMemory<byte>[] Names)
 {
     /// <summary>The whole document.</summary>
@@ -25,12 +27,19 @@ internal readonly record struct JsonPointer(ReadOnlyMemory<byte> Text, ReadOnlyM
         var level = 0;
         foreach (var range in rest.Span.Split((byte)'/'))
         {
-            var name = Unescape(rest[range]);
-            if (name.Length > OperationLimits.FieldNameBytesMax) parser.Fail(DocumentRefusals.LongName(name.Span));
-            names[level++] = name;
+            var token = rest[range];
+            names[level++] = ElementMatch.IsToken(token.Span) ? ReadSelector(ref parser, token).ToToken() : ReadName(ref parser, token);
         }
 
         return new JsonPointer(text, names);
+    }
+
+    public static ElementSelector ReadSelector(ref OperationParser parser, ReadOnlyMemory<byte> token)
+    {
+        var isSplit = ElementMatch.TrySplit(token.Span, out var json, out var number);
+        var selector = isSplit ? new ElementSelector(Unescape(token[json]), number) : default;
+        if (selector.Json.IsEmpty || !selector.IsValid) parser.Fail(DocumentRefusals.BadMatch(token.Span));
+        return selector;
     }
 
     /// <summary>Orders by names, so a place comes directly before those below it.</summary>
@@ -39,6 +48,26 @@ internal readonly record struct JsonPointer(ReadOnlyMemory<byte> Text, ReadOnlyM
 
     /// <summary>True if both name the same place, or one is below the other.</summary>
     public bool Overlaps(JsonPointer other) => CompareCommon(this, other) == 0;
+
+    public bool HasElementAt(int level) => level < Names.Length && ElementSelector.Of(Names[level]) is not null;
+
+    /// <summary>True if one leads to a member of a value, and the other to an element of the same value.</summary>
+    public bool Contradicts(JsonPointer other)
+    {
+        for (var level = 0; level < Math.Min(Names.Length, other.Names.Length); level++)
+        {
+            if (!Names[level].Span.SequenceEqual(other.Names[level].Span)) return HasElementAt(level) != other.HasElementAt(level);
+        }
+
+        return false;
+    }
+
+    private static ReadOnlyMemory<byte> ReadName(ref OperationParser parser, ReadOnlyMemory<byte> token)
+    {
+        var name = Unescape(token);
+        if (name.Length > OperationLimits.FieldNameBytesMax) parser.Fail(DocumentRefusals.LongName(name.Span));
+        return name;
+    }
 
     private static int CompareCommon(JsonPointer one, JsonPointer other)
     {
@@ -51,7 +80,7 @@ internal readonly record struct JsonPointer(ReadOnlyMemory<byte> Text, ReadOnlyM
     }
 
     private static bool IsValid(ReadOnlySpan<byte> text) =>
-        text is [] or [(byte)'/', ..] && text.Count((byte)'~') == text.Count("~0"u8) + text.Count("~1"u8);
+        text is [] or [(byte)'/', ..] && text.Count((byte)'~') == text.Count("~0"u8) + text.Count("~1"u8) + text.Count("/~="u8);
 
     private static ReadOnlyMemory<byte> Unescape(ReadOnlyMemory<byte> escaped)
     {

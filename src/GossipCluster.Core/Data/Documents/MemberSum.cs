@@ -1,0 +1,53 @@
+using System.Numerics;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Data.Documents;
+
+/// <summary>The increments of a member: a counter for whole numbers, and further ones for decimal places (docs/design.md#0085).</summary>
+internal sealed class MemberSum
+{
+    // A counter has 64 bits on each node. With this many digits, it takes nine billion increments.
+    private const int DigitsPerCounter = 9;
+
+    private readonly CounterBuilder _whole = new();
+    private Dictionary<int, CounterBuilder>? _fractions;
+
+    /// <summary>Splits an amount into what it adds to each counter. The part for whole numbers comes last, with 0 places.</summary>
+    public static IEnumerable<(int Places, long By)> Split(ExactNumber amount)
+    {
+        var (rest, places) = amount;
+        while (places > 0)
+        {
+            var digits = Math.Min(places, DigitsPerCounter);
+            rest = BigInteger.DivRem(rest, ExactNumber.PowerOfTen(digits), out var part);
+            yield return (places, (long)part);
+            places -= digits;
+        }
+
+        yield return (0, (long)rest);
+    }
+
+    /// <summary>The counter of the field with which a path begins.</summary>
+    public CounterBuilder CounterAt(ReadOnlySpan<byte> path)
+    {
+        if (new WireReader(path[2..]).ReadPrefixed() is not [<= ExactNumber.PlacesMax and var places]) return _whole;
+
+        _fractions ??= [];
+        if (!_fractions.ContainsKey(places)) _fractions[places] = new CounterBuilder();
+        return _fractions[places];
+    }
+
+    /// <summary>A stored number plus the increments; null if they do not count for this text.</summary>
+    /// <remarks>Without a counter for places, they count only for an integer. Documents of 0.5 thus keep their values.</remarks>
+    public ExactNumber? AddedTo(ReadOnlySpan<byte> text)
+    {
+        if (_fractions is null) return DocumentText.IntegerOf(text) is { } start ? new ExactNumber(start + SumOf(_whole), 0) : null;
+
+        var sum = ExactNumber.Parse(text) + new ExactNumber(SumOf(_whole), 0);
+        foreach (var (places, counter) in _fractions) sum += new ExactNumber(SumOf(counter), places);
+        return sum;
+    }
+
+    private static Int128 SumOf(CounterBuilder counter) => ((DataValue.Counter)counter.ToValue()).Sum;
+}
