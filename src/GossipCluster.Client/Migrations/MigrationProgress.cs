@@ -1,0 +1,17 @@
+namespace GossipCluster.Client;
+
+/// <summary>What one call of a migration has done so far.</summary>
+public sealed record MigrationProgress
+{
+    /// <summary>The number of keys when the call began.</summary>
+    public int Total { get; init; }
+
+    /// <summary>The documents whose migration was acknowledged.</summary>
+    public int Migrated { get; init; }
+
+    /// <summary>The documents that had the new version already, or were deleted meanwhile.</summary>
+    public int Skipped { get; init; }
+
+    /// <summary>The documents that could not be migrated, and are unchanged.</summary>
+    public int Failed { get; init; }
+}

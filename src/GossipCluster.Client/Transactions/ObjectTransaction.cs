@@ -1,0 +1,86 @@
+namespace GossipCluster.Client;
+
+/// <summary>The documents of one run of a transaction's callback. When the callback ends, their differences are committed.</summary>
+/// <remarks>Thread-safe, so several reads can run at once. Reads show the transaction's own changes.</remarks>
+public sealed class ObjectTransaction
+{
+    private readonly AtomicBucket _bucket;
+    private readonly DocumentJson _json;
+    private readonly CancellationToken _cancel;
+    private readonly Dictionary<string, TransactionEntry> _entries = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
+    private bool _hasEnded;
+
+    internal ObjectTransaction(AtomicBucket bucket, DocumentJson json, CancellationToken cancel)
+    {
+        _bucket = bucket;
+        _json = json;
+        _cancel = cancel;
+    }
+
+    /// <summary>Reads a document. What you change in the object is committed. A second read returns the same object.</summary>
+    /// <returns>Null if there is no such document.</returns>
+    /// <exception cref="System.Text.Json.JsonException">The document does not fit the class.</exception>
+    public async Task<T?> ReadAsync<T>(string key)
+        where T : class
+    {
+        lock (_gate)
+        {
+            if (EntryOf(key) is { IsKnown: true } known) return known.ValueAs<T>();
+        }
+
+        var results = await _bucket.ReadAsync([key], _cancel);
+        lock (_gate)
+        {
+            var entry = EntryOf(key);
+            if (!entry.IsKnown) entry.Read = results[key];
+            return entry.ValueAs<T>();
+        }
+    }
+
+    /// <summary>Gives a key that you have read another object, such as a changed record. Members that the class lacks stay.</summary>
+    /// <param name="key">The key. If it has no document, one is created.</param>
+    /// <param name="document">The object.</param>
+    /// <param name="timeToLive">As <see cref="WriteOptions.TimeToLive"/>.</param>
+    /// <exception cref="InvalidOperationException">The transaction has not read the key, or has read it as another class.</exception>
+    public void Store<T>(string key, T document, TimeSpan? timeToLive = null)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        lock (_gate) EntryOf(key).Store(document, timeToLive);
+    }
+
+    /// <summary>Stores a new document. If the key exists, the transaction throws and changes nothing.</summary>
+    /// <remarks>The exception has <see cref="GossipClusterException.IsConditionFailed"/>.</remarks>
+    public void Create<T>(string key, T document, TimeSpan? timeToLive = null)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(document);
+        lock (_gate) EntryOf(key).Create(document, timeToLive);
+    }
+
+    /// <summary>Deletes a document. It is no error if there is none.</summary>
+    public void Delete(string key)
+    {
+        lock (_gate) EntryOf(key).Delete();
+    }
+
+    /// <summary>Refuses all later calls, whose changes would be lost.</summary>
+    internal TransactionEntry[] End()
+    {
+        lock (_gate)
+        {
+            _hasEnded = true;
+            return [.. _entries.Values];
+        }
+    }
+
+    private TransactionEntry EntryOf(string key)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(key);
+        if (_hasEnded) throw new InvalidOperationException("The transaction has ended. Use it only in its callback, and await each read.");
+
+        if (!_entries.ContainsKey(key)) _entries.Add(key, new TransactionEntry(key, $"{_bucket.Name}/{key}", _json));
+        return _entries[key];
+    }
+}
