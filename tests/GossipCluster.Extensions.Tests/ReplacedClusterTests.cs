@@ -91,8 +91,8 @@ public sealed class ReplacedClusterTests : IAsyncDisposable
         node.FailsWith = null;
         await _factory.DisposeAsync();
 
-        var cart = await new DocumentType(node.Client, "shop").ReadAsync("main", "cart/ann", cancel: Cancel);
-        Assert.Equal("""{"lines":[{"item":"tea","quantity":1}]}""", cart.Value.GetRawText());
+        var cart = await node.Client.Documents.ReadAsync("shop-carts", "ann", cancel: Cancel);
+        Assert.Matches("""^{"lines":\[{"id":"[^"]+","item":"tea","quantity":1}\]}$""", cart.Value.GetRawText());
     }
 
     [Fact]

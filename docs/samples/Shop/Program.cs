@@ -16,7 +16,7 @@ var data = builder.Configuration["GossipCluster:Data"] ?? "gossip-data";
 if (builder.Configuration.GetConnectionString("store") is null) builder.AddGossipCluster();
 else builder.AddGossipClusterClient("store");
 
-builder.Services.AddSingleton<Sales>().AddHostedService<SalesSetup>();
+builder.Services.AddSingleton<Carts>().AddSingleton<Sales>().AddHostedService<SalesSetup>();
 builder.Services.AddGossipClusterCache("shop").AddHybridCache();
 builder.Services.AddGossipClusterFeatures("shop", Path.Combine(data, "features.json")).AddFeatureManagement();
 builder.Services.AddRateLimiter(limiter =>
@@ -38,10 +38,13 @@ app.MapGet("/", async (IGossipCluster store, IFeatureManager features) =>
 app.MapGet("/products", (Sales sales) => sales.CatalogueAsync());
 app.MapPut("/products/{name}", (Sales sales, string name, decimal price, int stock) => sales.OfferAsync(new Product(name, price, stock)));
 
-app.MapGet("/carts/{user}", async (Sales sales, string user) => (await sales.CartAsync(user)).Lines);
-app.MapPost("/carts/{user}/{item}/{quantity:min(1)=1}", (Sales sales, string user, string item, int quantity) =>
-    sales.AddAsync(user, new Line(item, quantity)));
-app.MapDelete("/carts/{user}/{item}", (Sales sales, string user, string item) => sales.RemoveAsync(user, item));
+app.MapGet("/carts/{user}", async (Carts carts, string user) =>
+    (await carts.ReadAsync(user)).Lines.Select(line => new { line.Item, line.Quantity }));
+app.MapPost("/carts/{user}/{item}/{quantity:min(1)=1}", (Carts carts, string user, string item, int quantity) =>
+    carts.AddAsync(user, new Line(Guid.NewGuid(), item, quantity)));
+app.MapPut("/carts/{user}/{item}/{quantity:min(1)}", (Carts carts, string user, string item, int quantity) =>
+    carts.SetQuantityAsync(user, item, quantity));
+app.MapDelete("/carts/{user}/{item}", (Carts carts, string user, string item) => carts.RemoveAsync(user, line => line.Item == item));
 
 app.MapPost("/orders/{user}", (Sales sales, string user) => sales.CheckOutAsync(user));
 app.MapGet("/orders/{user}", (Sales sales, string user) => sales.OrdersAsync(user));

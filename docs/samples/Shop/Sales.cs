@@ -2,14 +2,11 @@ using GossipCluster.Client;
 
 namespace Shop;
 
-/// <summary>The catalogue, the carts and the orders. They share one atomic bucket, so a checkout can change all three.</summary>
-internal sealed class Sales(IGossipCluster store)
+/// <summary>The catalogue and the orders. They share one atomic bucket, so a checkout can change both.</summary>
+internal sealed class Sales(IGossipCluster store, Carts carts)
 {
     private const string BucketType = "shop";
     private const string Bucket = "main";
-
-    private static readonly Cart EmptyCart = new([]);
-    private static readonly EditOptions KeepForAWeek = new() { Write = new() { TimeToLive = TimeSpan.FromDays(7) } };
 
     private readonly DocumentType _documents = new DocumentType(store, BucketType).With(ShopJson.Default);
 
@@ -24,45 +21,49 @@ internal sealed class Sales(IGossipCluster store)
     public IAsyncEnumerable<Product> CatalogueAsync() =>
         _documents.QueryKeysAsync<Product>(Bucket, new() { Prefix = "product/" }).Select(found => found.Value);
 
-    public async Task<Cart> CartAsync(string user) => (await _documents.ReadAsync<Cart>(Bucket, $"cart/{user}")).Value ?? EmptyCart;
-
-    public Task AddAsync(string user, Line line) =>
-        _documents.EditOrCreateAsync(Bucket, $"cart/{user}", EmptyCart, cart => cart with { Lines = [.. cart.Lines, line] }, KeepForAWeek);
-
-    public Task RemoveAsync(string user, string item) =>
-        _documents.EditAsync<Cart>(Bucket, $"cart/{user}", cart => cart with { Lines = [.. cart.Lines.Where(line => line.Item != item)] });
-
     /// <summary>The newest come first, because equal customers are ordered by key, and an order's id begins with its time.</summary>
     public IAsyncEnumerable<Order> OrdersAsync(string user) => _documents
         .QueryAsync<Order>(Bucket, order => order.Customer, new() { EqualTo = user, Descending = true })
         .Select(found => found.Value);
 
-    /// <summary>Takes the stock, records the order and deletes the cart, or does none of these.</summary>
+    /// <summary>Orders the lines of the cart, and then removes them from it. After a failure, it is safe to call this again.</summary>
     public async Task<IResult> CheckOutAsync(string user)
     {
-        var cart = await _documents.ReadAsync<Cart>(Bucket, $"cart/{user}");
-        if (cart.Value is not { Lines: [_, ..] lines }) return Results.Conflict("The cart is empty.");
-
-        var checkout = _documents.Transaction(Bucket);
-        var total = 0m;
-        foreach (var item in lines.GroupBy(line => line.Item, StringComparer.Ordinal))
+        var cart = await carts.ReadAsync(user);
+        try
         {
-            var key = $"product/{item.Key}";
-            var offer = (await _documents.ReadAsync<Product>(Bucket, key)).Value;
-            if (offer is null) return Results.Conflict($"The catalogue has no {item.Key}.");
+            var order = await _documents.RunTransactionAsync(Bucket, transaction => OrderAsync(transaction, user, cart));
+            await carts.RemoveAsync(user, line => cart.Lines.Exists(ordered => ordered.Id == line.Id));
+            return order is null ? Results.Conflict("The cart is empty.") : Results.Ok(order);
+        }
+        catch (OutOfStockException refused)
+        {
+            return Results.Conflict(refused.Message);
+        }
+    }
 
-            var quantity = item.Sum(line => (long)line.Quantity);
-            total += quantity * offer.Price;
-            checkout.Update<Product>(key, change => change
-                .Expect(product => product.Price, offer.Price)
-                .Increment(product => product.Stock, -quantity, atLeast: 0));
+    /// <summary>Takes the stock and records the order. If it throws, it does neither.</summary>
+    private async Task<Order?> OrderAsync(ObjectTransaction transaction, string user, Cart cart)
+    {
+        var order = new Order(Guid.CreateVersion7(store.Clock.GetUtcNow()), user, Lines: [], Total: 0);
+        foreach (var line in cart.Lines)
+        {
+            // The cart is no part of the transaction, so a second click can bring the same lines.
+            if (await transaction.ReadAsync<Sold>($"sold/{line.Id}") is not null) continue;
+            transaction.Create($"sold/{line.Id}", new Sold(order.Id));
+
+            var product = await transaction.ReadAsync<Product>($"product/{line.Item}");
+            if (product is null || product.Stock < line.Quantity) throw new OutOfStockException(line.Item);
+
+            transaction.Store($"product/{line.Item}", product with { Stock = product.Stock - line.Quantity });
+            order = order with { Lines = [.. order.Lines, line], Total = order.Total + (line.Quantity * product.Price) };
         }
 
-        var order = new Order(Guid.CreateVersion7(store.Clock.GetUtcNow()), user, lines, total);
-        checkout.Create($"order/{order.Id}", order);
-        checkout.Delete($"cart/{user}", ifMatch: cart.ETag);
-        return await checkout.TryCommitAsync()
-            ? Results.Ok(order)
-            : Results.Conflict("There is too little stock, or a price or the cart has just changed.");
+        if (order.Lines.Count == 0) return null;
+
+        transaction.Create($"order/{order.Id}", order);
+        return order;
     }
+
+    private sealed class OutOfStockException(string item) : Exception($"There is too little {item} in stock.");
 }

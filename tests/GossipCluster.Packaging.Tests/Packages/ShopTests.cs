@@ -107,6 +107,7 @@ public sealed class ShopTests : ClusterTest
             await Eventually.EqualAsync(true, async cancel =>
             {
                 using var checkout = await _http.PostAsync($"{shops[1]}/orders/ann", null, cancel);
+                if (checkout.StatusCode == HttpStatusCode.InternalServerError) return false;
                 return (await GetAsync($"{shops[2]}/orders/ann")).Contains("milk", StringComparison.Ordinal);
             }, Patience, Cancel);
             await ShowsAsync($"{shops[2]}/carts/ann", "OK []");
