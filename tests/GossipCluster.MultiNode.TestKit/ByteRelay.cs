@@ -24,6 +24,7 @@ public sealed class ByteRelay : IAsyncDisposable
     private volatile TaskCompletionSource _open = Opened();
     private volatile bool _isCut;
     private long _byteCount;
+    private long _requestByteCount;
 
     private ByteRelay(string host, int port, bool isProxy)
     {
@@ -44,6 +45,9 @@ public sealed class ByteRelay : IAsyncDisposable
 
     /// <summary>The forwarded bytes of both directions.</summary>
     public long ByteCount => Interlocked.Read(ref _byteCount);
+
+    /// <summary>The forwarded bytes that clients have sent.</summary>
+    public long RequestByteCount => Interlocked.Read(ref _requestByteCount);
 
     /// <summary>Starts a relay.</summary>
     public static ByteRelay To(string host, int port) => new(host, port, isProxy: false);
@@ -121,7 +125,7 @@ public sealed class ByteRelay : IAsyncDisposable
                 if (_isProxy && !await AcceptTunnelAsync(client.Client)) return;
                 await Task.Delay(StartDelay, _end.Token);
                 await server.ConnectAsync(_host, _port, _end.Token);
-                await Task.WhenAll(PumpAsync(client.Client, server.Client), PumpAsync(server.Client, client.Client));
+                await Task.WhenAll(PumpAsync(client.Client, server.Client, isOfClient: true), PumpAsync(server.Client, client.Client));
             }
             catch (Exception ended) when (ended is OperationCanceledException or SocketException or ObjectDisposedException)
             {
@@ -147,7 +151,7 @@ public sealed class ByteRelay : IAsyncDisposable
         return true;
     }
 
-    private async Task PumpAsync(Socket from, Socket to)
+    private async Task PumpAsync(Socket from, Socket to, bool isOfClient = false)
     {
         var buffer = new byte[BufferBytes];
         try
@@ -159,6 +163,7 @@ public sealed class ByteRelay : IAsyncDisposable
                 if (read == 0) break;
                 await Task.Delay(Delay, _end.Token);
                 Interlocked.Add(ref _byteCount, read);
+                if (isOfClient) Interlocked.Add(ref _requestByteCount, read);
                 for (var sent = 0; sent < read;) sent += await to.SendAsync(buffer.AsMemory(sent, read - sent), _end.Token);
             }
         }

@@ -19,6 +19,7 @@ internal sealed partial class Candidate : IAsyncDisposable
 
     private readonly ProcessCluster _cluster;
     private readonly HttpClient[] _clients;
+    private readonly string _folder;
     private readonly bool _sendsIds;
     private readonly int _keys;
 
@@ -31,8 +32,9 @@ internal sealed partial class Candidate : IAsyncDisposable
         var nodes = environment.Remove("nodes", out var count) ? int.Parse(count, CultureInfo.InvariantCulture) : 3;
         _keys = environment.Remove("keys", out var keys) ? int.Parse(keys, CultureInfo.InvariantCulture) : 10_000;
         Name = string.Join(',', [Path.GetFileName(words[0]), .. words[1..]]);
+        _folder = Path.GetFullPath(words[0]);
         var plan = new ClusterPlan { Environment = environment, Redis = servesRedis };
-        _cluster = ProcessCluster.Start(nodes, plan, Path.GetFullPath(Path.Combine(words[0], "GossipCluster.Node.dll")));
+        _cluster = ProcessCluster.Start(nodes, plan, Path.Combine(_folder, "GossipCluster.Node.dll"));
         _clients = [.. _cluster.Select(node => new HttpClient(new SocketsHttpHandler { ActivityHeadersPropagator = null, UseCookies = false, UseProxy = false, AllowAutoRedirect = false })
         {
             BaseAddress = node.Url,
@@ -88,10 +90,10 @@ internal sealed partial class Candidate : IAsyncDisposable
     public async Task<Sample> MeasureAsync(Workload workload, TimeSpan time, CancellationToken cancel)
     {
         var before = await ReadMetricsAsync(cancel);
-        var (cpu, watch) = (CpuSeconds(), Stopwatch.StartNew());
+        var (cpu, watch) = (CpuSecondsOf(workload), Stopwatch.StartNew());
         var connections = await RunAsync(workload, time, cancel);
         watch.Stop();
-        cpu = CpuSeconds() - cpu;
+        cpu = CpuSecondsOf(workload) - cpu;
         var after = await ReadMetricsAsync(cancel);
         double[] all = [.. connections.SelectMany(latencies => latencies).Order()];
         var operations = all.Length * workload.OperationsInRequest;
@@ -167,7 +169,8 @@ internal sealed partial class Candidate : IAsyncDisposable
             List<double> latencies = [];
             while (watch.Elapsed is var start && start < time)
             {
-                await SendAsync(connection, workload.Request(_keys), cancel);
+                if (workload.Name == Workload.Edit) await EditAsync(connection, cancel);
+                else await SendAsync(connection, workload.Request(_keys), cancel);
                 latencies.Add((watch.Elapsed - start).TotalMilliseconds);
             }
 

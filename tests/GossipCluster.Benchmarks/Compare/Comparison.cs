@@ -68,6 +68,12 @@ internal static class Comparison
             return;
         }
 
+        if (workload.Name == Workload.OneElement)
+        {
+            foreach (var candidate in candidates) Console.WriteLine(await candidate.ChangeElementsAsync(cancel));
+            return;
+        }
+
         if (workload.Connections == 0)
         {
             foreach (var line in await Task.WhenAll(candidates.Select(candidate => candidate.RestAsync(cancel)))) Console.WriteLine(line);

@@ -7,6 +7,8 @@ namespace GossipCluster.Benchmarks.Compare;
 internal sealed record Workload(string Name, int Connections, int OperationsInRequest, Func<int, HttpRequestMessage> Request)
 {
     public const string LargeKey = "large-key";
+    public const string Edit = "edit";
+    public const string OneElement = "one-element";
 
     public static IReadOnlyList<Workload> All { get; } =
     [
@@ -14,6 +16,8 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
         new("read", 64, 1, keys => new HttpRequestMessage(HttpMethod.Get, PathOf("counters", keys))),
         new("set-add", 64, 1, keys => Post(PathOf("sets", keys), Invariant($$"""{"add":"element-{{Random.Shared.Next(16):00000000}}"}"""))),
         new("patch", 64, 1, Patch),
+        new(Edit, 16, 1, Increment),
+        new(OneElement, 0, 1, Increment),
         new("batch", 16, 100, keys => Increments(Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(keys)))),
         new("one-writer", 1, 1, Increment),
         new("set", 64, 1, Increment) { Command = "SET" },

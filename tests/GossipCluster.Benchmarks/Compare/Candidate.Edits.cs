@@ -1,0 +1,46 @@
+using System.Diagnostics;
+using GossipCluster.MultiNode.TestKit;
+using static System.FormattableString;
+
+namespace GossipCluster.Benchmarks.Compare;
+
+/// <content>The workloads that use the .NET client of the candidate's version.</content>
+internal sealed partial class Candidate
+{
+    private const int KeysPerConnection = 20;
+    private const int ElementEdits = 100;
+
+    private Func<string, CancellationToken, Task>? _edit;
+
+    /// <summary>Reports the bytes for a change of one of 1,000 elements. Needs <c>ss</c> of iproute2.</summary>
+    public async Task<string> ChangeElementsAsync(CancellationToken cancel)
+    {
+        await using var relay = ByteRelay.To(_cluster[0].Url.Host, _cluster[0].Url.Port);
+        var edit = ClientEdits.Load(_folder, nameof(ClientEdits.OfElement), [new Uri($"http://127.0.0.1:{relay.Port}")], _cluster[0].Token);
+        for (var round = 0; round < 10; round++) await edit("long", cancel);
+
+        var (requested, sent) = (relay.RequestByteCount, (await ReadSocketsAsync(cancel)).Sum());
+        var watch = Stopwatch.StartNew();
+        for (var round = 0; round < ElementEdits; round++) await edit("long", cancel);
+        watch.Stop();
+        var afterEdits = (await ReadSocketsAsync(cancel)).Sum();
+
+        await Task.Delay(watch.Elapsed, cancel);
+        var idle = (await ReadSocketsAsync(cancel)).Sum() - afterEdits;
+        return Invariant($"{Name}: an edit of one of 1,000 elements takes {watch.Elapsed.TotalMilliseconds / ElementEdits:0.0} ms. ")
+            + Invariant($"The client sends {(relay.RequestByteCount - requested) / ElementEdits:N0} bytes, with its read and headers. ")
+            + Invariant($"All nodes together send each other {(afterEdits - sent) / ElementEdits:N0} bytes, ")
+            + Invariant($"and {idle / ElementEdits:N0} in the same time without edits.");
+    }
+
+    /// <summary>Each connection has its own keys, so no edit has a conflict.</summary>
+    private Task EditAsync(int connection, CancellationToken cancel)
+    {
+        _edit ??= ClientEdits.Load(_folder, nameof(ClientEdits.OfMember), [.. _cluster.Select(node => node.Url)], _cluster[0].Token);
+        return _edit(Invariant($"{connection}-{Random.Shared.Next(KeysPerConnection)}"), cancel);
+    }
+
+    /// <summary>Much of an edit's work is done in the client.</summary>
+    private double CpuSecondsOf(Workload workload) =>
+        CpuSeconds() + (workload.Name == Workload.Edit ? Environment.CpuUsage.TotalTime.TotalSeconds : 0);
+}
