@@ -36,6 +36,7 @@ internal sealed class ListWorkload(Random random, bool resets, DocumentMutant mu
     // Each increment of an element is half of another power of four, so that a sum shows which increments it contains, and how often.
     private const int AmountsMax = 30;
 
+    private readonly bool _replacesWhole = resets && random.Next(2) == 0;
     private int _lastId = InitialCount;
 
     public bool Resets => resets;
@@ -54,6 +55,10 @@ internal sealed class ListWorkload(Random random, bool resets, DocumentMutant mu
         return write;
     }
 
+    /// <summary>The attempts of an append can reach two rival objects. A change in one of them then loses to the other object.</summary>
+    public bool MayBeInTwoObjects(int id, Func<ListWrite, int> attemptsOf) =>
+        _replacesWhole && Writes.Exists(write => write.Verb <= ListVerb.Insert && id - write.Id is 0 or 1 && attemptsOf(write) > 1);
+
     private static string TextOf(int id) => $"{{'id':{id},'n':0,'s':['first','second'],'t':{{'of':{id}}}}}";
 
     private static string MatchOf(int id) => $"{{'id':{id}}}";
@@ -67,8 +72,8 @@ internal sealed class ListWorkload(Random random, bool resets, DocumentMutant mu
         var list = $"[{NewElement()},{NewElement()}]";
         return random.Next(read is null ? 2 : 5) switch
         {
-            0 => Put($"{{'a':'x','l':{list}}}"),
-            1 => new EditDocument(Whole($"{{'a':'x','l':{list}}}")),
+            0 when _replacesWhole => new EditDocument(Whole($"{{'a':'x','l':{list}}}")),
+            0 or 1 => Put($"{{'a':'x','l':{list}}}"),
             2 => Operation.Delete.Instance,
             _ => Edit("/l", Set(list)),
         };

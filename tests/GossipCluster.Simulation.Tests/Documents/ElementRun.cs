@@ -71,7 +71,8 @@ internal sealed class ElementRun : ISeededRun, IClients
         var hasLostWrite = World.Oracles[World.PartitionOf(key)].WritesOf(key).Any(write => write.HadNoCopy);
         foreach (var write in workload.Writes)
         {
-            if (!World.Ops.Any(op => ReferenceEquals(op.Operation, write.Operation) && op.IsAcknowledged)) continue;
+            if (!AttemptsOf(write).Any(op => op.IsAcknowledged)) continue;
+            if (workload.MayBeInTwoObjects(write.Id, append => AttemptsOf(append).Count())) continue;
 
             // Increments and appends expire with their own time.
             if (World.Expires(key) && write.Verb is ListVerb.Count or ListVerb.Tag) continue;
@@ -80,6 +81,8 @@ internal sealed class ElementRun : ISeededRun, IClients
             if (!World.Checks.Excuses(ChangesStay, fault is not null && hasLostWrite)) Report(ChangesStay, fault, key, document);
         }
     }
+
+    private IEnumerable<ClientOp> AttemptsOf(ListWrite write) => World.Ops.Where(op => ReferenceEquals(op.Operation, write.Operation));
 
     private void Report(Promise promise, string? fault, Key key, JsonNode? document) =>
         World.Checks.That(promise, fault is null, $"{key}: {fault}: {document?.ToJsonString()}");

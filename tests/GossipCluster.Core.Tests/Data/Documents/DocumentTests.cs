@@ -82,7 +82,7 @@ public sealed class DocumentTests
     public void A_step_that_does_not_fit_refuses_the_whole_edit()
     {
         AssertRefused(Edit("/a", Set("1")), OperationProblem.NotPresent, "does not exist");
-        _copies.Start("{'f':1.0,'n':9223372036854775806,'o':{}}");
+        _copies.Start("{'f':'1','n':9223372036854775806,'o':{}}");
         var id = _copies.NewId();
         _copies.Write(A, Edit("/n", Increment(1)), id);
 
