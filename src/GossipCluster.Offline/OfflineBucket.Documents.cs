@@ -3,6 +3,8 @@ using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
 
+#pragma warning disable RS0026 // The type of the member decides between the overloads with optional parameters.
+
 namespace GossipCluster.Offline;
 
 /// <content>Reads, and the writes that need no read.</content>
@@ -55,6 +57,10 @@ public sealed partial class OfflineBucket
 
     /// <summary>Adds to an integer of an existing document. The increments of all devices count.</summary>
     public Task IncrementAsync<T>(string key, Expression<Func<T, long?>> member, long by = 1, CancellationToken cancel = default) =>
+        UpdateAsync<T>(key, change => change.Increment(member, by), cancel);
+
+    /// <summary>Adds exactly to a decimal of an existing document. The increments of all devices count.</summary>
+    public Task IncrementAsync<T>(string key, Expression<Func<T, decimal?>> member, decimal by = 1, CancellationToken cancel = default) =>
         UpdateAsync<T>(key, change => change.Increment(member, by), cancel);
 
     /// <summary>Adds an element at the end of an array of an existing document. The appends of all devices stay.</summary>

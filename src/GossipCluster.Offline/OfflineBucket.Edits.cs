@@ -1,6 +1,7 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Writes;
 
 #pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
 
@@ -12,7 +13,7 @@ public sealed partial class OfflineBucket
     /// <summary>Reads a document, runs the callback, and writes what it has changed. Members that the class does not know stay.</summary>
     /// <remarks>
     /// The callback runs again if the local document changes meanwhile. A conflict that only the cluster finds refuses the change.
-    /// <c>order.Views++</c> sets a number: to count, use <see cref="IncrementAsync"/>.
+    /// <c>order.Views++</c> sets a number: to count, mark the member with <see cref="SumAttribute"/>.
     /// </remarks>
     /// <returns>The edited object; null if there is no such document.</returns>
     public Task<T?> EditAsync<T>(string key, Action<T> edit, EditMode mode = EditMode.Merge, CancellationToken cancel = default)
@@ -37,26 +38,48 @@ public sealed partial class OfflineBucket
         return RunEditAsync(key, initial, edit, mode, cancel)!;
     }
 
-    /// <summary>The callback runs outside the lock and in the caller's context, so it may use a user interface.</summary>
+    /// <summary>Stores writes as one change. Callbacks run in the caller's context, so they may use a user interface.</summary>
+    internal async Task CommitAsync(TypedWrite[] writes, CancellationToken cancel)
+    {
+        if (!writes.Any(write => write.CallsBack))
+        {
+            await WriteAsync((rules, now) => rules.Make(TypedChanges.StepsOf(writes, rules.ViewOf), now), cancel).ConfigureAwait(false);
+            return;
+        }
+
+        while (true)
+        {
+            var texts = await Task.Run(() => TextsOf(writes), cancel);
+            var steps = TypedChanges.StepsOf(writes, key => texts[key] is { } text ? JsonNode.Parse(text)!.AsObject() : null);
+            if (steps is []) return;
+
+            var isStored = await WriteAsync(
+                (rules, now) => texts.All(read => rules.Read(read.Key) == read.Value) ? rules.Make(steps, now) : null, cancel);
+            if (isStored) return;
+        }
+    }
+
+    /// <summary>The documents of some writes, all of one moment.</summary>
+    private Dictionary<string, string?> TextsOf(TypedWrite[] writes) => Copy.Use(rules =>
+    {
+        Dictionary<string, string?> texts = new(StringComparer.Ordinal);
+        foreach (var write in writes) texts[write.Key] = write.CallsBack ? TextOf(write.Key) : rules.Read(write.Key);
+        return texts;
+    });
+
     private async Task<T?> RunEditAsync<T>(string key, T? initial, Func<T, T> edit, EditMode mode, CancellationToken cancel)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(edit);
-        while (true)
+        T? edited = null;
+        var write = TypedWrite.Edit(Name, key, initial, document => edited = edit(document), mode, _json);
+        await CommitAsync([write with { FitTo = FitUnlessMissing }], cancel);
+        return edited;
+
+        Step[] FitUnlessMissing(JsonObject? shown)
         {
-            var text = await Task.Run(() => TextOf(key), cancel);
-            if (text is null && initial is null) return null;
-
-            JsonElement? stored = text is null ? null : JsonElement.Parse(text);
-            var (edited, difference) = ObjectEdit.Run(stored, initial, edit, _json, $"{Name}/{key}");
-            var steps = difference.ForDevice(mode, StepForm.Older);
-            if (steps.IsEmpty) return edited;
-
-            // The document may exist only through a waiting change, which can still be refused.
-            if (text is not null && initial is not null) steps.Default(string.Empty, _json.Write(initial));
-            var step = (Step.Edit(key, steps.Json), new DocumentClass(typeof(T), _json.Options));
-            var isStored = await WriteAsync((rules, now) => rules.Read(key) == text ? rules.MakeTyped([step], now) : null, cancel);
-            if (isStored) return edited;
+            edited = null;
+            return shown is null && initial is null ? [] : write.FitTo(shown);
         }
     }
 }

@@ -1,5 +1,8 @@
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Writes;
+
+#pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
 
 namespace GossipCluster.Offline;
 
@@ -9,7 +12,7 @@ public sealed class OfflineTransaction
 {
     private readonly OfflineBucket _bucket;
     private readonly DocumentJson _json;
-    private readonly List<(Step, DocumentClass?)> _steps = [];
+    private readonly List<TypedWrite> _writes = [];
 
     internal OfflineTransaction(OfflineBucket bucket, DocumentJson json)
     {
@@ -25,18 +28,40 @@ public sealed class OfflineTransaction
 
     /// <summary>Changes members of a document, which must exist.</summary>
     public OfflineTransaction Update<T>(string key, Action<DocumentChange<T>> change) =>
-        Add(Step.Edit(key, DocumentChange<T>.StepsOf(change, _json).Json), new DocumentClass(typeof(T), _json.Options));
+        Add(TypedWrite.Update(key, initial: null, change, _json));
 
     /// <summary>Changes members of a document that starts as <paramref name="initial"/> if it is missing.</summary>
     /// <remarks>
     /// If several devices create it, all their changes count. If the device has downloaded it and somebody else has deleted it
     /// since, the change is refused.
     /// </remarks>
-    public OfflineTransaction UpdateOrCreate<T>(string key, T initial, Action<DocumentChange<T>> change)
+    public OfflineTransaction UpdateOrCreate<T>(string key, T initial, Action<DocumentChange<T>> change) =>
+        Add(TypedWrite.Update(key, _json.Write(initial), change, _json));
+
+    /// <summary>Writes what a callback changes in the object of a document, which must exist.</summary>
+    /// <remarks>
+    /// The callback runs in the commit, and sees the earlier writes of the transaction. All callbacks run again if one of the local
+    /// documents changes meanwhile.
+    /// </remarks>
+    public OfflineTransaction Edit<T>(string key, Action<T> edit, EditMode mode = EditMode.Merge)
+        where T : class => Edit(key, ObjectEdit.InPlace(edit), mode);
+
+    /// <summary>Edits an immutable object. The callback returns the new one.</summary>
+    /// <inheritdoc cref="Edit{T}(string, Action{T}, EditMode)"/>
+    public OfflineTransaction Edit<T>(string key, Func<T, T> edit, EditMode mode = EditMode.Merge)
+        where T : class => Add(TypedWrite.Edit(_bucket.Name, key, initial: null, edit, mode, _json));
+
+    /// <summary>Edits a document that starts as <paramref name="initial"/> if it is missing.</summary>
+    /// <inheritdoc cref="Edit{T}(string, Action{T}, EditMode)"/>
+    public OfflineTransaction EditOrCreate<T>(string key, T initial, Action<T> edit, EditMode mode = EditMode.Merge)
+        where T : class => EditOrCreate(key, initial, ObjectEdit.InPlace(edit), mode);
+
+    /// <inheritdoc cref="EditOrCreate{T}(string, T, Action{T}, EditMode)"/>
+    public OfflineTransaction EditOrCreate<T>(string key, T initial, Func<T, T> edit, EditMode mode = EditMode.Merge)
+        where T : class
     {
-        var steps = DocumentChange<T>.StepsOf(change, _json);
-        steps.Default(string.Empty, _json.Write(initial));
-        return Add(Step.Edit(key, steps.Json), new DocumentClass(typeof(T), _json.Options));
+        ArgumentNullException.ThrowIfNull(initial);
+        return Add(TypedWrite.Edit(_bucket.Name, key, initial, edit, mode, _json));
     }
 
     /// <summary>Deletes a document. It is no error if there is none.</summary>
@@ -45,11 +70,8 @@ public sealed class OfflineTransaction
     /// <summary>Stores the transaction in the file as one change.</summary>
     /// <param name="cancel">If the call is cancelled, nothing was stored.</param>
     /// <exception cref="GossipClusterException">A step does not fit the local documents or its class, or exceeds a limit.</exception>
-    public Task CommitAsync(CancellationToken cancel = default)
-    {
-        var steps = _steps.ToArray();
-        return steps.Length == 0 ? Task.CompletedTask : _bucket.WriteAsync((rules, now) => rules.MakeTyped(steps, now), cancel);
-    }
+    public Task CommitAsync(CancellationToken cancel = default) =>
+        _writes is [] ? Task.CompletedTask : _bucket.CommitAsync([.. _writes], cancel);
 
     /// <summary>Like <see cref="CommitAsync"/>, but returns false if a condition or guard has failed, or a document is missing.</summary>
     public async Task<bool> TryCommitAsync(CancellationToken cancel = default)
@@ -65,9 +87,11 @@ public sealed class OfflineTransaction
         }
     }
 
-    private OfflineTransaction Add(Step step, DocumentClass? documentClass = null)
+    private OfflineTransaction Add(Step step) => Add(TypedWrite.Of(step));
+
+    private OfflineTransaction Add(params TypedWrite[] writes)
     {
-        _steps.Add((step, documentClass));
+        _writes.AddRange(writes);
         return this;
     }
 }

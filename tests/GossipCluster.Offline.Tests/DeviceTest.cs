@@ -26,7 +26,7 @@ public abstract class DeviceTest : IAsyncLifetime
         builder.Services.AddRoutingCore().AddSingleton(Node.Client);
         _app = builder.Build();
         var options = new OfflineEndpointOptions { UserName = _ => User, RequestsPerSecond = 10_000 };
-        _app.MapGossipOffline("/sync", "shops", _ => OfflineAccess.Write, options);
+        _app.MapGossipOffline("/sync", "shops", _ => Access, options);
         Http = new HttpClient(Link);
     }
 
@@ -44,6 +44,8 @@ public abstract class DeviceTest : IAsyncLifetime
     protected HttpClient Http { get; }
 
     protected string? User { get; set; } = "ann";
+
+    protected OfflineAccess Access { get; set; } = OfflineAccess.Write;
 
     protected string Url => _app.Urls.Single();
 

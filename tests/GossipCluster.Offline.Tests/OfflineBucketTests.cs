@@ -109,8 +109,10 @@ public sealed class OfflineBucketTests : DeviceTest
     }
 
     [Theory]
-    [InlineData(EditMode.Merge, """{"tags":["a","b"]}""", 1)]
+    [InlineData(EditMode.Merge, """{"tags":["b"]}""", 1)]
+    [InlineData(EditMode.Merge, """{"tags":["a","b"]}""", 0)]
     [InlineData(EditMode.Merge, """{"tags":["a"],"paid":true}""", 0)]
+    [InlineData(EditMode.LaterWins, """{"tags":["b"]}""", 0)]
     [InlineData(EditMode.LaterWins, """{"tags":["a","b"]}""", 0)]
     [InlineData(EditMode.IfUnchanged, """{"tags":["a"],"paid":true}""", 1)]
     [InlineData(EditMode.IfUnchanged, """{"tags":["a"]}""", 0)]
@@ -124,7 +126,8 @@ public sealed class OfflineBucketTests : DeviceTest
         await shop.SyncAsync(Cancel);
 
         Assert.Equal(refused, shop.Status.FailedCount);
-        Assert.Equal(refused == 0, shop.All<Order>().Single().Tags is []);
+        var tags = JsonNode.Parse(concurrent)!["tags"]!.AsArray().GetValues<string>();
+        Assert.Equal(refused == 0 ? tags.Where(tag => tag != "a") : tags, shop.All<Order>().Single().Tags);
     }
 
     [Fact]
@@ -140,7 +143,7 @@ public sealed class OfflineBucketTests : DeviceTest
 
         await shop.SyncAsync(Cancel);
 
-        Assert.Equal("""{"fax":1,"items":{"tea":2},"note":"b"}""", await StoredAsync("k"));
+        Assert.Equal("""{"fax":1,"items":{"tea":2},"note":"b","paid":false,"tags":[]}""", await StoredAsync("k"));
         var unfit = await Assert.ThrowsAsync<JsonException>(() => shop.ReadAsync<OldOrder>("unfit", Cancel));
         Assert.Contains("shop/unfit", unfit.Message, StringComparison.Ordinal);
     }

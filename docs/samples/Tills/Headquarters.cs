@@ -41,7 +41,7 @@ internal static class Headquarters
         if (request.Bucket == "catalogue") return OfflineAccess.Read;
         if (request.Bucket != request.UserName) return OfflineAccess.None;
 
-        return OfflineAccess.Write.Refusing(change =>
+        return OfflineAccess.Write.Refusing(OfflineStepSet.Extended, change =>
             change.Steps.Any(step => step.Kind == OfflineStepKind.Delete) ? "A till cannot delete sales or totals." : null);
     }
 

@@ -36,6 +36,10 @@ internal sealed partial record SyncRequest(
         MaxDepth = BytesMax,
     });
 
+    /// <summary>True if the changes may have extended steps. Version 0.5 refuses this member, and so never passes them on.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Extended { get; init; }
+
     /// <summary>Reads all but the operations, which stay slices of the body. <see cref="Wait"/> is 0 where it does not apply.</summary>
     public static bool TryParse(
         ReadOnlyMemory<byte> body, [NotNullWhen(true)] out SyncRequest? request, [NotNullWhen(false)] out SyncError? error)
@@ -118,6 +122,10 @@ internal sealed record AskedRange(string Prefix, Hex? Sum = null, IReadOnlyList<
 internal sealed record SyncError(string Error, string Message = "")
 {
     public const string UnsupportedVersion = "unsupported-version";
+
+    public static SyncError NotExtended { get; } = new(
+        "bad-operation",
+        "Without \"extended\":true, a change cannot name elements or use newer parts of an edit, and an increment is a 64-bit integer.");
 
     public static SyncError BadSync(string message) => new("bad-sync", message);
 }

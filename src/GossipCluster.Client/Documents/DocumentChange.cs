@@ -72,8 +72,6 @@ public sealed partial class DocumentChange<T>
         return typed.Plain(replaces: false).IsEmpty ? throw new ArgumentException("The change has no step.", nameof(change)) : typed;
     }
 
-    internal static DocumentSteps StepsOf(Action<DocumentChange<T>> change, DocumentJson json) => Of(change, json).Plain(replaces: false);
-
     private DocumentChange<T> Add(ChangeStep step)
     {
         _steps.Add(step);

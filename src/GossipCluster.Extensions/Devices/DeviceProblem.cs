@@ -18,6 +18,9 @@ internal sealed record DeviceProblem(int Status, string Title, string Detail, in
     public static readonly DeviceProblem BadBucket = new(
         400, "bad-bucket", "The query must name one bucket of 1 to 1,024 bytes, without control characters or the segments '.' and '..'.");
 
+    public static readonly DeviceProblem OnlyBasicSteps =
+        new(400, "bad-sync", "A rule of this endpoint knows only basic steps. Its developer can pass OfflineStepSet.Extended to Refusing.");
+
     public static readonly DeviceProblem NotJson =
         new(415, "content-type-not-supported", "The body must be application/json, and not compressed.");
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Client.Devices;
 using GossipCluster.Client.Edits;
 using static GossipCluster.Extensions.Devices.StepChecks;
 
@@ -13,7 +14,13 @@ namespace GossipCluster.Extensions.Devices;
 /// <param name="steps">Receives the steps.</param>
 internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineStep> steps) : EditReader<JsonTokens>
 {
+    private readonly List<string> _inserted = [];
+    private string _pointer = string.Empty;
     private string _path = string.Empty;
+    private string? _movedPath;
+
+    /// <summary>Otherwise an extended step is malformed, and so reaches no rule.</summary>
+    public bool IsExtended { get; init; }
 
     private bool IsFull => steps.Count > StepsMax;
 
@@ -24,15 +31,22 @@ internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineSte
         ReadParts(ref json);
     }
 
-    protected override void TakeRoot() => _path = string.Empty;
+    protected override void TakeRoot() => MoveTo(string.Empty);
 
-    protected override void TakePointer(ref JsonTokens json) => _path = json.Reader.GetString()!;
+    protected override void TakePointer(ref JsonTokens json) => MoveTo(json.Reader.GetString()!);
 
     protected override void TakeStep(ref JsonTokens json, EditPart part)
     {
         if (IsGuard(part))
         {
             json.Reader.Skip();
+            return;
+        }
+
+        if (part.Kind is EditKind.Replace or EditKind.Arrange) RequireExtended();
+        if (part.Kind == EditKind.Arrange)
+        {
+            AddInserts();
             return;
         }
 
@@ -48,14 +62,24 @@ internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineSte
 
     protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast)
     {
-        if (by.Scale > 0) TakeFault(ref json, part, EditFault.BadAmount);
+        if (by.Scale > 0) RequireExtended();
         RequirePointer();
         if (!IsFull) Add(KindOf(part), JsonElement.Parse(by.ToString(CultureInfo.InvariantCulture)));
     }
 
-    protected override void TakeEntryMember(ref JsonTokens json, EntryMembers member) => TakeEntry(ref json);
+    protected override void TakeEntryMember(ref JsonTokens json, EntryMembers member)
+    {
+        RequireExtended();
+        RequirePointer();
+        if (IsFull) json.Reader.Skip();
+        else if (member == EntryMembers.Move) AddMove(json.Reader.GetString()!);
+        else if (member == EntryMembers.Insert) _inserted.Add(JsonElement.ParseValue(ref json.Reader).GetRawText());
+    }
 
-    protected override void TakeEntry(ref JsonTokens json) => throw Unknown(EditGrammar.NameOf(EditKind.Arrange));
+    protected override void TakeEntry(ref JsonTokens json)
+    {
+        // Anchors write nothing, so the members have said it all.
+    }
 
     protected override void TakeUnknown(ref JsonTokens json, scoped ReadOnlySpan<byte> name) =>
         throw Unknown(Encoding.UTF8.GetString(name));
@@ -77,19 +101,20 @@ internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineSte
             EditFault.NoElements => Malformed(_path, "needs an array of the elements to append"),
             EditFault.MissingAmount => Malformed(EditGrammar.By, "is missing in an increment"),
             EditFault.ExtraMember => Malformed(Encoding.UTF8.GetString(member), "is unknown. An increment can have by and at_least"),
+            EditFault.BadEntry => Malformed(_path, "needs an array of objects with move or insert, and optionally after and before"),
+            _ when IsExtended => Malformed(_path, "needs an exact decimal in the range of 64 bits as its increment"),
             _ => Malformed(_path, "needs a 64-bit integer as its increment"),
         };
     }
 
-    private static bool IsGuard(EditPart part) => part.Kind is EditKind.Expect or EditKind.ExpectMissing;
+    private static bool IsGuard(EditPart part) => EditGrammar.IsGuard(part.Kind);
 
-    private static JsonException Unknown(string name) =>
-        Malformed(name, "is unknown. An op can have put, patch, set, default, remove, increment, append, expect and expect_missing");
+    private static JsonException Unknown(string name) => Malformed(name, $"is unknown. An op can have {EditGrammar.Names}");
 
     /// <summary>A new part of the grammar is refused until it is listed here, because the rules of applications do not know it.</summary>
     private OfflineStepKind KindOf(EditPart part) => part.Kind switch
     {
-        EditKind.Put or EditKind.Set => _path is [] ? put : OfflineStepKind.Set,
+        EditKind.Put or EditKind.Set or EditKind.Replace => _path is [] ? put : OfflineStepKind.Set,
         EditKind.Default => _path is [] ? OfflineStepKind.Create : OfflineStepKind.Default,
         EditKind.Patch => OfflineStepKind.Patch,
         EditKind.Remove => OfflineStepKind.Remove,
@@ -100,6 +125,33 @@ internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineSte
 
     private void RequirePointer() => Require(_path.StartsWith('/'), _path, "must start with a slash, because it is a JSON pointer");
 
+    private void RequireExtended()
+    {
+        if (!IsExtended) throw new JsonException(SyncError.NotExtended.Message);
+    }
+
     private void Add(OfflineStepKind kind, JsonElement value) =>
-        steps.Add(new OfflineStep { Key = key, Kind = kind, Path = _path, Value = value });
+        steps.Add(new OfflineStep { Key = key, Kind = kind, Path = _path, Pointer = _pointer, Value = value });
+
+    /// <summary>All moves in an array share its pointer, which can be long.</summary>
+    private void AddMove(string token)
+    {
+        _ = ElementPath.PatternOf(token);
+        _movedPath ??= $"{_path}/*";
+        steps.Add(new OfflineStep { Key = key, Kind = OfflineStepKind.Move, Path = _movedPath, Pointer = _pointer, MovedToken = token });
+    }
+
+    private void AddInserts()
+    {
+        if (_inserted.Count > 0) Add(OfflineStepKind.Insert, JsonElement.Parse($"[{string.Join(',', _inserted)}]"));
+        _inserted.Clear();
+    }
+
+    private void MoveTo(string pointer)
+    {
+        if (ElementMatch.IsIn(pointer)) RequireExtended();
+        _pointer = pointer;
+        _path = ElementPath.Of(pointer);
+        _movedPath = null;
+    }
 }

@@ -32,22 +32,35 @@ public sealed class OfflineAccess
 
     internal bool CanRead { get; }
 
-    /// <summary>Returns this access with one more rule for single changes.</summary>
+    internal bool NeedsBasicSteps { get; private init; }
+
+    /// <summary>Returns this access with one more rule, which knows only the <see cref="OfflineStepSet.Basic"/> steps.</summary>
     /// <param name="rule">
     /// Returns null to accept a change, or a reason, which the device gets with the error <c>forbidden</c>. It can see a change several
     /// times. If it throws, this change and the later ones wait, and the device sends them again.
     /// </param>
-    public OfflineAccess Refusing(Func<OfflineChange, string?> rule)
-    {
-        ArgumentNullException.ThrowIfNull(rule);
-        return Refusing(change => ValueTask.FromResult(rule(change)));
-    }
+    public OfflineAccess Refusing(Func<OfflineChange, string?> rule) => Refusing(OfflineStepSet.Basic, rule);
 
     /// <inheritdoc cref="Refusing(Func{OfflineChange, string})"/>
-    public OfflineAccess Refusing(Func<OfflineChange, ValueTask<string?>> rule)
+    public OfflineAccess Refusing(Func<OfflineChange, ValueTask<string?>> rule) => Refusing(OfflineStepSet.Basic, rule);
+
+    /// <summary>Returns this access with one more rule for single changes.</summary>
+    /// <param name="steps">The steps that the rule knows. Devices send extended steps only if all rules know them.</param>
+    /// <param name="rule"><inheritdoc cref="Refusing(Func{OfflineChange, string})" path="/param[@name='rule']"/></param>
+    public OfflineAccess Refusing(OfflineStepSet steps, Func<OfflineChange, string?> rule)
     {
         ArgumentNullException.ThrowIfNull(rule);
-        return new OfflineAccess(CanRead, _canWrite, [.. _rules, rule]);
+        return Refusing(steps, change => ValueTask.FromResult(rule(change)));
+    }
+
+    /// <inheritdoc cref="Refusing(OfflineStepSet, Func{OfflineChange, string})"/>
+    public OfflineAccess Refusing(OfflineStepSet steps, Func<OfflineChange, ValueTask<string?>> rule)
+    {
+        ArgumentNullException.ThrowIfNull(rule);
+        return new OfflineAccess(CanRead, _canWrite, [.. _rules, rule])
+        {
+            NeedsBasicSteps = NeedsBasicSteps || (_canWrite && steps != OfflineStepSet.Extended),
+        };
     }
 
     /// <summary>Replaces the operations of each change that is not allowed with a refusal.</summary>
@@ -62,7 +75,7 @@ public sealed class OfflineAccess
             cancel.ThrowIfCancellationRequested();
             try
             {
-                var refusal = change.Operations is { } operations ? await RefusalOfAsync(request.Device, operations) : null;
+                var refusal = change.Operations is { } operations ? await RefusalOfAsync(request, operations) : null;
                 changes.Add(refusal is null ? change : change with { Operations = null, Refuse = refusal });
             }
             catch (Exception) when (changes.Count > 0 && !cancel.IsCancellationRequested)
@@ -75,15 +88,15 @@ public sealed class OfflineAccess
         return request with { Changes = changes };
     }
 
-    private async ValueTask<SyncError?> RefusalOfAsync(string device, RawJson operations)
+    private async ValueTask<SyncError?> RefusalOfAsync(SyncRequest request, RawJson operations)
     {
         if (!_canWrite) return ReadOnly;
         if (_rules.Length == 0) return null;
 
         List<OfflineStep> steps = [];
-        if (new StepReader(steps).Read(operations.Bytes.Span) is { } malformed) return malformed;
+        if (new StepReader(steps, request.Extended).Read(operations.Bytes.Span) is { } malformed) return malformed;
 
-        var change = new OfflineChange { Device = device, Steps = steps.AsReadOnly() };
+        var change = new OfflineChange { Device = request.Device, Steps = steps.AsReadOnly() };
         foreach (var rule in _rules)
         {
             if (await rule(change) is { } reason) return new SyncError("forbidden", reason[..Math.Min(reason.Length, ReasonLengthMax)]);

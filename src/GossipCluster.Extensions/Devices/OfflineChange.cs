@@ -1,4 +1,6 @@
 using System.Text.Json;
+using GossipCluster.Client.Edits;
+using GossipCluster.Extensions.Devices;
 
 namespace GossipCluster.Extensions;
 
@@ -22,10 +24,19 @@ public sealed class OfflineStep
     public required OfflineStepKind Kind { get; init; }
 
     /// <summary>The member as a JSON pointer, such as <c>/box/color</c>. It is empty for the whole document.</summary>
+    /// <remarks>In extended steps, a star stands for an element of an array: <c>/lines/*/count</c>.</remarks>
     public string Path { get; init; } = string.Empty;
 
-    /// <summary>The new value, the patch, the amount or the array of new elements. It is undefined for a delete or a remove.</summary>
+    /// <summary>How the device names the element at each star of the path: by its value, or by some members, such as its id.</summary>
+    public IReadOnlyList<JsonElement> Matches { get => field ??= ElementPath.MatchesIn($"{Pointer}/{MovedToken}"); init; }
+
+    /// <summary>The new value, the patch, the amount or the array of new elements. A delete, remove or move has none.</summary>
     public JsonElement Value { get; init; }
+
+    /// <summary>The path as the device has sent it. Parsed matches take many times its memory, and few rules ask for them.</summary>
+    internal string Pointer { get; init; } = string.Empty;
+
+    internal string? MovedToken { get; init; }
 
     /// <summary>True if the step is at this member, inside it, or at an object around it, including the whole document.</summary>
     /// <remarks>It ignores case, because a class may read <c>Price</c> and <c>price</c> into the same property.</remarks>
@@ -41,8 +52,7 @@ public sealed class OfflineStep
     /// <summary>The kind, the key and the path.</summary>
     public override string ToString() => $"{Kind} {Key}{Path}";
 
-    private static bool IsWithin(string inner, string outer) =>
-        inner.StartsWith(outer, StringComparison.OrdinalIgnoreCase) && (inner.Length == outer.Length || inner[outer.Length] == '/');
+    private static bool IsWithin(string inner, string outer) => EditPointer.IsWithin(inner, outer, StringComparison.OrdinalIgnoreCase);
 }
 
 /// <summary>What an <see cref="OfflineStep"/> does.</summary>
@@ -66,12 +76,18 @@ public enum OfflineStepKind
     /// <summary>Gives a member a value if it is missing.</summary>
     Default,
 
-    /// <summary>Removes a member.</summary>
+    /// <summary>Removes a member, or elements.</summary>
     Remove,
 
-    /// <summary>Adds an integer of 64 bits to a member. It may be negative.</summary>
+    /// <summary>Adds an integer of 64 bits to a member. It may be negative, and in extended steps a decimal.</summary>
     Increment,
 
     /// <summary>Adds elements at the end of an array.</summary>
     Append,
+
+    /// <summary>An extended step that adds elements anywhere in an array.</summary>
+    Insert,
+
+    /// <summary>An extended step that moves an element within its array.</summary>
+    Move,
 }

@@ -106,6 +106,7 @@ internal sealed partial class OfflineEndpoint
         if (await ReadRequestAsync(http, bucket, place, body) is { } unread) return unread;
         if (Reserve(bucket, place, CopiesWhenComplete * body.WrittenCount) is { } noRoom) return noRoom;
         if (!SyncRequest.TryParse(body.WrittenMemory, out var request, out var bad)) return new DeviceProblem(400, bad.Error, bad.Message);
+        if (request.Extended && access.NeedsBasicSteps) return DeviceProblem.OnlyBasicSteps;
 
         // A device that cannot wait here waits by itself, instead of asking every second.
         if (request.Wait > 0 && _limits.BeginWait(place) is { } tooMany) return tooMany with { RetrySeconds = request.Wait };

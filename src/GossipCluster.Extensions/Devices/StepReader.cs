@@ -6,7 +6,7 @@ namespace GossipCluster.Extensions.Devices;
 
 /// <summary>Lists what the operations of one change write, for the application's rules.</summary>
 /// <remarks>It refuses everything that it does not know, so that no node, however new, does more than the rules have seen.</remarks>
-internal sealed class StepReader(List<OfflineStep> steps)
+internal sealed class StepReader(List<OfflineStep> steps, bool isExtended)
 {
     // A mark keeps 256 bytes of a message.
     private const int MessageLengthMax = 256;
@@ -96,6 +96,6 @@ internal sealed class StepReader(List<OfflineStep> steps)
         var hasTag = operation.TryGetProperty("if_none_match", out var tag) && tag.ValueKind != JsonValueKind.Null;
         var onlyCreates = hasTag && TextOf(tag, "if_none_match") == "*";
         Require(edit.ValueKind == JsonValueKind.Object, "op", "must be an object");
-        new EditSteps(key, onlyCreates ? OfflineStepKind.Create : OfflineStepKind.Replace, steps).Read(edit);
+        new EditSteps(key, onlyCreates ? OfflineStepKind.Create : OfflineStepKind.Replace, steps) { IsExtended = isExtended }.Read(edit);
     }
 }

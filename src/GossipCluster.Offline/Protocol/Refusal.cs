@@ -7,8 +7,9 @@ namespace GossipCluster.Offline.Protocol;
 internal sealed record Refusal(string Error, string Message)
 {
     public const string TooLarge = "operation-too-large";
+    public const string BadSync = "bad-sync";
 
-    public static readonly Refusal FollowsRefused = new("follows-refused", "The change builds on a document whose creation has failed.");
+    public static readonly Refusal FollowsRefused = new("follows-refused", "The change builds on an earlier one that has failed.");
 
     public static readonly Refusal Withdrawn = new("withdrawn", "The application has withdrawn the change.");
 

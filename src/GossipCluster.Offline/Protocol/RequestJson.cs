@@ -33,6 +33,7 @@ internal static class RequestJson
         }
 
         if (request.Epoch is { } epoch) json.WriteNumber("epoch", epoch);
+        if (request.IsExtended) json.WriteBoolean("extended", true);
         WriteList(json, "changes", request.Changes, WriteChange);
         WriteList(json, "ranges", request.Ranges, WriteQuestion);
         if (request.WaitSeconds > 0) json.WriteNumber("wait", request.WaitSeconds);

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 
 namespace GossipCluster.Offline.Protocol;
 
@@ -22,6 +23,21 @@ internal sealed record Step(string Key, StepKind Kind, string? Json)
 
     private static readonly JsonSerializerOptions Compact =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = DepthMax };
+
+    /// <summary>Null if every server takes the step as it is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Fallback? Fallback { get; init; }
+
+    /// <summary>True for an edit that stores what the class reads anyway. It is not shown, and no part of the basic steps.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyDefaults { get; init; }
+
+    /// <summary>True for an edit that replaces the document, or that must be the one to create it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool StoresWhole { get; init; }
+
+    [JsonIgnore]
+    public bool IsExtended => Fallback is not null || OnlyDefaults;
 
     public static Step Create(string key, JsonObject document) => new(key, StepKind.Create, document.ToJsonString(Compact));
 

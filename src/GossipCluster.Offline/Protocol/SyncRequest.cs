@@ -7,11 +7,18 @@ internal sealed record SyncRequest(
 {
     public const int Version = 1;
     public const int BytesMax = 1_000_000;
+
+    public bool IsExtended => Changes.Any(change => change.IsExtended);
 }
 
 /// <summary>A change in a request. <paramref name="Needs"/> has the positions of the earlier changes that it builds on.</summary>
 internal sealed record SentChange(
-    ulong Run, long Start, long Number, IReadOnlyList<Step> Steps, IReadOnlyList<int> Needs, Refusal? Refusal);
+    ulong Run, long Start, long Number, IReadOnlyList<Step> Steps, IReadOnlyList<int> Needs, Refusal? Refusal)
+{
+    public bool IsExtended => Steps.Any(step => step.IsExtended);
+
+    public SentChange Refused(Refusal refusal) => this with { Steps = [], Needs = [], Refusal = refusal };
+}
 
 /// <summary>What the device has in a range: all its tags, or else their sum.</summary>
 internal sealed record RangeQuestion(string Prefix, ulong Sum, IReadOnlyList<ulong>? Tags);

@@ -34,6 +34,7 @@ internal sealed partial class BucketCopy
         if (_lastOfRun is { } last && reply.Outcomes?.MayHaveDropped(last.Run, last.Start) == true) _lastOfRun = null;
         _newest = null;
         _openRanges = open;
+        _hasComparedSinceFallback |= open.Count == 0;
         _isNodeIndexing = reply.Ranges.Count == 0;
         _changeBudget.Passed(request.Changes);
         _rangeBudget.Passed(request.Ranges);
@@ -87,13 +88,10 @@ internal sealed partial class BucketCopy
 
     private void RefuseFollowers(BucketWrite write)
     {
-        var creations = write.Changes.Values.OfType<Change>()
-            .Where(change => change.HasFailed && change.Steps.Any(step => step.Kind == StepKind.Create))
-            .Select(change => change.Id)
-            .ToHashSet();
-        if (creations.Count == 0) return;
+        var failed = write.Changes.Values.OfType<Change>().Where(change => change.HasFailed).Select(change => change.Id).ToHashSet();
+        if (failed.Count == 0) return;
 
-        foreach (var change in _outbox.Waiting.Values.Where(change => change.Refusal is null && creations.Overlaps(change.Follows)))
+        foreach (var change in _outbox.Waiting.Values.Where(change => change.Refusal is null && failed.Overlaps(change.Follows)))
         {
             write.Changes.TryAdd(change.Id, change with { Refusal = Refusal.FollowsRefused });
         }
@@ -111,8 +109,16 @@ internal sealed partial class BucketCopy
         }
     }
 
+    /// <summary>Nothing is lost with a change that only stores defaults, so the application is not told.</summary>
+    private static void DropFailedDefaults(BucketWrite write)
+    {
+        var harmless = write.Changes.Values.OfType<Change>().Where(one => one.HasFailed && one.Steps.All(step => step.OnlyDefaults));
+        foreach (var change in harmless.ToList()) write.Changes[change.Id] = null;
+    }
+
     private Received CommitAndDescribe(BucketWrite write)
     {
+        DropFailedDefaults(write);
         var touched = write.Changes.Keys
             .Select(id => _outbox.Waiting.GetValueOrDefault(id) ?? _outbox.Applied[id])
             .SelectMany(change => change.Steps, (_, step) => step.Key);

@@ -82,9 +82,11 @@ internal sealed partial class BucketCopy
             positions.Add(change.Id, positions.Count);
             var refusal = change.Id == _unsendableId ? TooLargeToSend : change.Refusal;
             var needs = change.Follows.Where(positions.ContainsKey).Select(id => positions[id]);
-            yield return refusal is null
-                ? new SentChange(change.Run, change.Start, change.Number, change.Steps, [.. needs], Refusal: null)
-                : new SentChange(change.Run, change.Start, change.Number, Steps: [], Needs: [], refusal);
+            var whole = new SentChange(change.Run, change.Start, change.Number, change.Steps, [.. needs], Refusal: null);
+            var sent = refusal is null ? FitToServer(change.Id, whole, isFirst: positions.Count == 1) : whole.Refused(refusal);
+            if (sent is null) yield break;
+
+            yield return sent;
         }
     }
 }

@@ -116,22 +116,26 @@ internal sealed partial class BucketCopy
 
     private static Step WithoutCreation(Step step)
     {
+        var fallback = step.Fallback;
+        if (fallback?.Json is { } basic) fallback = fallback with { Json = JsonWithoutCreation(step with { Json = basic }) };
+        return step with { Json = JsonWithoutCreation(step), Fallback = fallback };
+    }
+
+    private static string? JsonWithoutCreation(Step step)
+    {
         var edit = step.Parse();
         var part = EditGrammar.NameOf(EditKind.Default);
-        if (edit[part] is not JsonObject defaults) return step;
+        if (edit[part] is not JsonObject defaults) return step.Json;
 
         defaults.Remove(string.Empty);
         if (defaults.Count == 0) edit.Remove(part);
-        return Step.Edit(step.Key, edit);
+        return Step.Edit(step.Key, edit).Json;
     }
 
     private Change Enqueue(IReadOnlyList<Step> asked, DateTimeOffset now, Change? replaced)
     {
         var steps = Prepare(asked, putsCreate: replaced is null);
-
-        // An edit that was allowed to create its document also accepts the one of another device.
-        var dependent = steps.Where((step, i) => step.Kind != StepKind.Edit || new ParsedEdit(asked[i]).Initial is null);
-        long[] follows = _rules.FollowsCreations ? [.. dependent.Select(CreationBefore).OfType<long>().Distinct()] : [];
+        long[] follows = _rules.FollowsCreations ? [.. asked.Zip(steps, BasesOf).SelectMany(ids => ids).Distinct()] : [];
         var change = _lastOfRun is { } last
             ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows)
             : new Change(LastId + 1, _newRunId(), _state.Start + 1, Number: 1, now, steps, follows);
@@ -143,12 +147,20 @@ internal sealed partial class BucketCopy
         return change;
     }
 
-    /// <summary>The waiting change that creates the document of a step. Another creation needs none.</summary>
-    private long? CreationBefore(Step step)
+    /// <summary>The waiting changes that have stored what a step works on. A creation needs none.</summary>
+    private IEnumerable<long> BasesOf(Step asked, Step prepared)
     {
-        if (_outbox.Views.GetValueOrDefault(step.Key)?.Creations is not [.., var id] || !_outbox.Waiting.ContainsKey(id)) return null;
+        var key = asked.Key;
+        if (prepared.Kind == StepKind.Create || !_outbox.Views.TryGetValue(key, out var view)) return [];
+        if (prepared.Kind != StepKind.Edit) return view.Creations.TakeLast(1).Where(_outbox.Waiting.ContainsKey);
 
-        return step.Kind == StepKind.Create ? null : id;
+        var edit = new ParsedEdit(asked);
+        var isInside = Origins.BasesOf(edit, ViewOf(key)).Any();
+        var ofParts = isInside ? view.OriginsOver(() => ConfirmedDocument(key)).ChangesUnder(edit) : [];
+
+        // An edit that was allowed to create its document also accepts the one of another device.
+        var ofDocument = edit.Initial is null ? view.Creations.TakeLast(1).Concat(view.Puts.TakeLast(1)) : [];
+        return ofDocument.Concat(ofParts).Where(_outbox.Waiting.ContainsKey);
     }
 
     /// <summary>The document that the device shows. A caller that changes it must undo that.</summary>

@@ -19,7 +19,7 @@ internal enum ChangeState
 /// <param name="Number">Its place in the run, from 1 and without gaps.</param>
 /// <param name="MadeAt">The device's time. It is only shown, and decides nothing.</param>
 /// <param name="Steps">Once it is applied, only the steps whose documents the device has not downloaded since.</param>
-/// <param name="Follows">The ids of the changes that create the documents that it builds on.</param>
+/// <param name="Follows">The ids of the changes that store the documents, objects and elements that it builds on.</param>
 internal sealed record Change(
     long Id, ulong Run, long Start, long Number, DateTimeOffset MadeAt, IReadOnlyList<Step> Steps, IReadOnlyList<long> Follows)
 {

@@ -44,9 +44,12 @@ internal static class ChangeLimits
 
     private static int DepthOfEdit(ParsedEdit edit) => edit.Steps
         .Where(write => write.Kind != EditKind.Increment)
-        .Select(write => write.Pointer.AsSpan().Count('/') + DepthOf(write.Value))
+        .Select(write => write.Pointer.AsSpan().Count('/') + DepthOfValues(write))
         .DefaultIfEmpty()
         .Max();
+
+    private static int DepthOfValues(EditStep write) =>
+        write.Entries.Select(entry => 1 + DepthOf(entry.Inserted)).Append(DepthOf(write.Value)).Max();
 
     private static int DepthOf(JsonNode? value) => value switch
     {

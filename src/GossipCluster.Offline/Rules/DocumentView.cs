@@ -20,6 +20,7 @@ internal sealed class DocumentView
     private int _stepCount;
     private bool _isCached;
     private JsonObject? _cached;
+    private Origins? _origins;
 
     public bool IsEmpty => _stepCount == 0;
 
@@ -28,6 +29,9 @@ internal sealed class DocumentView
     /// <summary>The ids of the changes that create the document, in order.</summary>
     public List<long> Creations { get; } = [];
 
+    /// <summary>The ids of the changes that store the whole document, in order. That includes the creations.</summary>
+    public List<long> Puts { get; } = [];
+
     /// <summary>Adds a step of the newest change.</summary>
     public void Add(long id, Step step)
     {
@@ -35,6 +39,10 @@ internal sealed class DocumentView
         _blocks[id / BlockIdsMax].Add(id, step);
         _stepCount++;
         if (step.Kind == StepKind.Create) Creations.Add(id);
+        if (step.Kind is StepKind.Create or StepKind.Put || step.StoresWhole) Puts.Add(id);
+        if (step.OnlyDefaults) return;
+
+        _origins?.Apply(id, step);
         if (!_isCached) return;
 
         var draft = new DocumentDraft(_cached);
@@ -49,6 +57,7 @@ internal sealed class DocumentView
         _stepCount -= block.Strike(id);
         if (block.IsEmpty) _blocks.Remove(id / BlockIdsMax);
         Creations.RemoveAll(creation => creation == id);
+        Puts.RemoveAll(put => put == id);
         Invalidate();
     }
 
@@ -56,6 +65,7 @@ internal sealed class DocumentView
     {
         _isCached = false;
         _cached = null;
+        _origins = null;
     }
 
     /// <summary>The document with all steps. A caller that changes it must undo that.</summary>
@@ -70,6 +80,17 @@ internal sealed class DocumentView
         return draft.Document;
     }
 
+    /// <summary>Only a new edit inside an object or an element needs this, so reads do not pay for it.</summary>
+    public Origins OriginsOver(Func<JsonObject?> confirmed)
+    {
+        if (_origins is not null) return _origins;
+
+        var origins = new Origins(confirmed());
+        foreach (var block in _blocks.Values) block.ApplyTo(origins);
+        if (_stepCount > UncachedStepsMax) _origins = origins;
+        return origins;
+    }
+
     private sealed class Block
     {
         private readonly List<(long Id, Step Step)> _steps = new(capacity: 1);
@@ -78,6 +99,8 @@ internal sealed class DocumentView
         public bool IsEmpty => _steps.Count == 0;
 
         public long OldestId => _steps[0].Id;
+
+        private IEnumerable<(long Id, Step Step)> Shown => _steps.Where(entry => !entry.Step.OnlyDefaults);
 
         public void Add(long id, Step step)
         {
@@ -93,15 +116,27 @@ internal sealed class DocumentView
 
         public void ApplyTo(DocumentDraft draft)
         {
-            if (_steps.Count > 1) _summary ??= new Lazy<Step?>(() => StepSummary.Of(_steps.ConvertAll(entry => entry.Step)));
-            if (_summary?.Value is { } summary)
+            if (Summary() is { } summary)
             {
                 // If the summary finds no document, none of its steps would.
                 var refusal = draft.Apply(summary, checksGuards: false);
                 if (refusal is null or { Error: Problem.NotFound }) return;
             }
 
-            foreach (var (_, step) in _steps) draft.Apply(step, checksGuards: false);
+            foreach (var (_, step) in Shown) draft.Apply(step, checksGuards: false);
+        }
+
+        public void ApplyTo(Origins origins)
+        {
+            if (Summary() is { } summary && origins.TryApply(summary)) return;
+
+            foreach (var (id, step) in Shown) origins.Apply(id, step);
+        }
+
+        private Step? Summary()
+        {
+            if (_steps.Count > 1) _summary ??= new Lazy<Step?>(() => StepSummary.Of([.. Shown.Select(entry => entry.Step)]));
+            return _summary?.Value;
         }
     }
 }

@@ -9,9 +9,9 @@ namespace GossipCluster.Offline.Rules;
 /// <summary>The steps of an edit that this device has made.</summary>
 internal sealed class ParsedEdit : EditReader<JsonTokens>
 {
-    private static readonly EditKind[] Writing = [EditKind.Set, EditKind.Remove, EditKind.Increment, EditKind.Append];
-
     private readonly List<EditStep> _steps = [];
+    private readonly List<ArrangeEntry> _entries = [];
+    private ArrangeEntry _entry;
     private string _pointer = string.Empty;
 
     public ParsedEdit(Step edit)
@@ -25,21 +25,24 @@ internal sealed class ParsedEdit : EditReader<JsonTokens>
     /// <summary>The document that the edit creates if there is none; null if it creates none.</summary>
     public JsonNode? Initial => _steps.Find(step => step is { Kind: EditKind.Default, Pointer: [] })?.Value;
 
-    public IEnumerable<EditStep> MemberDefaults => Part(EditKind.Default).Where(step => step.Pointer.Length > 0);
+    /// <summary>What the edit stores in place of the whole document; null if it changes members.</summary>
+    public JsonNode? Replacement => _steps.Find(step => step is { Kind: EditKind.Set, Pointer: [] })?.Value;
+
+    public IEnumerable<EditStep> MemberDefaults => _steps.Where(step => step.IsMemberDefault);
 
     public IEnumerable<EditStep> Part(EditKind kind) => _steps.Where(step => step.Kind == kind);
 
     /// <summary>A pointer that the edit writes twice, or inside another member that it writes; null if there is none.</summary>
     public string? FindOverlap()
     {
-        var written = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var step in Writing.SelectMany(Part))
-        {
-            if (!written.Add(step.Pointer)) return step.Pointer;
-        }
+        var writes = _steps.Where(step => step.IsWrite).ToLookup(step => step.Pointer, StringComparer.Ordinal);
+        if (writes.FirstOrDefault(same => same.Skip(1).Any() && !same.All(step => step.PlacesElements)) is { } twice) return twice.Key;
 
-        var defaults = MemberDefaults.Select(given => given.Pointer);
-        return written.Concat(defaults).FirstOrDefault(pointer => ParentsOf(pointer).Any(written.Contains));
+        return _steps.Find(step => !step.IsGuard && IsInsideWrite(step.Pointer))?.Pointer;
+
+        bool IsInsideWrite(string pointer) => ParentsOf(pointer)
+            .SelectMany(parent => writes[parent])
+            .Any(outer => !outer.PlacesElements || !ElementMatch.IsToken(pointer.AsSpan(outer.Pointer.Length + 1)));
     }
 
     protected override void TakeRoot() => _pointer = string.Empty;
@@ -48,22 +51,40 @@ internal sealed class ParsedEdit : EditReader<JsonTokens>
 
     protected override void TakeStep(ref JsonTokens json, EditPart part)
     {
-        var value = part.Shape == EditShape.Pointers ? null : JsonNode.Parse(ref json.Reader);
-        _steps.Add(new EditStep(part.Kind, _pointer, value));
+        // All uploads are decided one after the other, so a replacement meets no concurrent write.
+        var kind = part.Kind == EditKind.Replace ? EditKind.Set : part.Kind;
+        var value = part.Shape is EditShape.Pointers or EditShape.Entries ? null : JsonNode.Parse(ref json.Reader);
+        _steps.Add(new EditStep(kind, _pointer, value) { Entries = _entries.ToArray() });
+        _entries.Clear();
     }
 
     protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast) =>
-        _steps.Add(new EditStep(part.Kind, _pointer, Value: null) { By = (long)by, AtLeast = (long?)atLeast });
+        _steps.Add(new EditStep(part.Kind, _pointer, Value: null) { By = by, AtLeast = atLeast });
 
-    protected override void TakeEntryMember(ref JsonTokens json, EntryMembers member) => TakeEntry(ref json);
+    protected override void TakeEntryMember(ref JsonTokens json, EntryMembers member) => _entry = member switch
+    {
+        EntryMembers.Insert => _entry with { Inserted = JsonNode.Parse(ref json.Reader) },
+        EntryMembers.Move => _entry with { Moved = MatchOf(json.Reader.GetString()) },
+        EntryMembers.After => _entry with { After = new Anchor(MatchOf(json.Reader.GetString())) },
+        _ => _entry with { Before = new Anchor(MatchOf(json.Reader.GetString())) },
+    };
 
-    protected override void TakeEntry(ref JsonTokens json) => throw new JsonException("This device cannot arrange elements.");
+    protected override void TakeEntry(ref JsonTokens json)
+    {
+        _entries.Add(_entry);
+        _entry = default;
+    }
 
     /// <summary>A newer version may have written the file. Such a part is uploaded, but not shown.</summary>
     protected override void TakeUnknown(ref JsonTokens json, scoped ReadOnlySpan<byte> name) => json.Reader.Skip();
 
     protected override void TakeFault(ref JsonTokens json, EditPart part, EditFault fault, scoped ReadOnlySpan<byte> member = default) =>
-        throw new JsonException($"The part '{part.Name}' of a stored edit is malformed.");
+        throw (fault is EditFault.BadAmount or EditFault.BadMinimum
+            ? new Refusal("bad-operation", $"The increment of '{_pointer}' is beyond the range of 64 bits.").ToException()
+            : new JsonException($"The part '{part.Name}' of a stored edit is malformed."));
+
+    private static ElementMatch? MatchOf(string? token) =>
+        token is null ? null : ElementMatch.Parse(token) ?? throw new JsonException("A match of a stored edit is malformed.");
 
     private static IEnumerable<string> ParentsOf(string pointer) =>
         Enumerable.Range(0, pointer.Length).Where(end => pointer[end] == '/').Select(end => pointer[..end]);

@@ -10,10 +10,10 @@ internal static class StepSummary
     /// <summary>One edit with the effect of all steps, apart from their guards; null if their order matters too much.</summary>
     public static Step? Of(IReadOnlyList<Step> steps)
     {
-        if (steps.Any(step => step.Kind != StepKind.Edit)) return null;
+        if (steps.Count < 2 || steps.Any(step => step.Kind != StepKind.Edit)) return null;
 
         var edits = steps.Select(step => new ParsedEdit(step)).ToList();
-        if (edits.Exists(edit => edit.Part(EditKind.Remove).Any() || edit.MemberDefaults.Any())) return null;
+        if (edits.SelectMany(edit => edit.Steps).Any(DependsOnOrder)) return null;
         if (edits[0].Initial is null && edits.Exists(edit => edit.Initial is not null)) return null;
 
         var summary = new DocumentSteps();
@@ -26,14 +26,17 @@ internal static class StepSummary
 
         foreach (var increments in ByPointer(edits, EditKind.Increment))
         {
-            var sum = increments.Sum(increment => (decimal)increment.By);
-            if (sum is < long.MinValue or > long.MaxValue) return null;
-            summary.Increment(increments.Key, (long)sum, atLeast: null);
+            var sum = increments.Aggregate(ExactNumber.Of(0), (total, increment) => total.Plus(ExactNumber.Of(increment.By)));
+            if (!sum.TryAsAmount(out var amount)) return null;
+            summary.Increment(increments.Key, amount, atLeast: null);
         }
 
         var whole = Step.Edit(steps[0].Key, summary.Json);
         return new ParsedEdit(whole).FindOverlap() is null ? whole : null;
     }
+
+    private static bool DependsOnOrder(EditStep step) =>
+        step.Kind is EditKind.Remove or EditKind.Arrange || step.IsMemberDefault || (step.IsWrite && ElementMatch.IsIn(step.Pointer));
 
     private static ILookup<string, EditStep> ByPointer(List<ParsedEdit> edits, EditKind kind) =>
         edits.SelectMany(edit => edit.Part(kind)).ToLookup(write => write.Pointer, StringComparer.Ordinal);

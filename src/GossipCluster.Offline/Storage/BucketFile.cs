@@ -71,6 +71,8 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 
     private void Store(long id, Change? change)
     {
+        if (change?.Steps.Any(step => step.IsExtended) == true) file.AllowExtendedSteps();
+
         var json = change is null ? null : JsonSerializer.Serialize(change, StoredJson.Rows.Change);
         if (json is null) file.Execute("DELETE FROM changes WHERE bucket = ?1 AND id = ?2", bucket, id);
         else file.Execute("REPLACE INTO changes VALUES (?1, ?2, ?3, ?4)", bucket, id, json, ChecksumOf(json));

@@ -13,6 +13,9 @@ internal sealed class CopyFile : IDisposable
     private const long ApplicationId = 0x47434F46; // "GCOF"
     private const long Format = 1;
 
+    // The same tables, once they have had extended steps. An older version would upload those as basic ones.
+    private const long ExtendedFormat = 2;
+
     private const string Tables = """
         CREATE TABLE device (name TEXT NOT NULL, removed_start INTEGER NOT NULL);
         CREATE TABLE buckets (bucket TEXT NOT NULL PRIMARY KEY, json TEXT NOT NULL, checksum INTEGER NOT NULL);
@@ -65,6 +68,8 @@ internal sealed class CopyFile : IDisposable
         });
         return rows;
     }
+
+    public void AllowExtendedSteps() => Execute($"PRAGMA user_version = {ExtendedFormat}");
 
     public long NumberOf(string sql) => Query(sql, row => row.GetInt64(0))[0];
 
@@ -120,7 +125,7 @@ internal sealed class CopyFile : IDisposable
         }
 
         if (application != ApplicationId) throw Foreign(inner: null);
-        if (NumberOf("PRAGMA user_version") > Format)
+        if (NumberOf("PRAGMA user_version") > ExtendedFormat)
             throw new InvalidDataException($"{_path} was written by a newer version of GossipCluster.Offline. Upgrade the application.");
         if (Query("PRAGMA integrity_check(1)", row => row.GetString(0)) is [not "ok" and var fault, ..]) throw Damaged(fault);
     }

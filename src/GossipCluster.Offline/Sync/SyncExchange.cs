@@ -27,7 +27,8 @@ internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint
         {
             // A long poll that fails says little. The request after it decides.
             var title = (failed as GossipClusterException)?.Title;
-            copy.NoteConnection(isOnline: title == "too-many-requests", copy.Status.LastError);
+            var isOnline = title == "too-many-requests" || (title == Refusal.BadSync && request.IsExtended);
+            copy.NoteConnection(isOnline, copy.Status.LastError);
             if (title == "mark-lost") copy.Use(rules => rules.ReceiveReset(request, ResetCause.MarkLost));
             if (title == "bucket-restored") copy.Use(rules => rules.ReceiveReset(request, ResetCause.BucketRestored));
             throw;

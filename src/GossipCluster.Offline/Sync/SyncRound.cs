@@ -23,6 +23,7 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
 
     public async Task RunAsync(CancellationToken cancel)
     {
+        copy.Use(rules => rules.OfferExtendedSteps());
         var lastId = copy.Use(rules => rules.LastId);
         var isDone = false;
         while (!isDone)
@@ -63,6 +64,11 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
             if (_rateWaitsLeft == 0 || failed.RetryAfter is not { TotalMinutes: <= 1 } pause) throw;
             _rateWaitsLeft--;
             await Task.Delay(pause, clock, cancel);
+        }
+        catch (GossipClusterException failed) when (failed.Title == Refusal.BadSync && request.IsExtended)
+        {
+            if (!copy.Use(rules => rules.FallBack()))
+                _uploadError = failed.Saying($"A decimal increment waits until the server takes extended steps. {failed.Sentence}");
         }
         catch (GossipClusterException failed) when (MayPassIfSmaller(failed))
         {

@@ -11,13 +11,29 @@ public sealed class DocumentDraftTests : DeviceTest
     [Fact]
     public async Task Random_steps_have_the_same_result_as_on_a_node()
     {
+        var errors = await CompareAsync(seed => new RandomSteps(seed) { Overflows = true }.Next);
+
+        Assert.Superset(new HashSet<string?> { null, "not-found", "condition-failed", "guard-failed", "document-mismatch" }, errors);
+    }
+
+    [Slow]
+    [Fact]
+    public async Task Random_steps_on_elements_have_the_same_result_as_on_a_node()
+    {
+        var errors = await CompareAsync(seed => new RandomElementSteps(seed).Next);
+
+        Assert.Superset(new HashSet<string?> { null, "bad-pointer", "guard-failed", "document-mismatch" }, errors);
+    }
+
+    /// <summary>Returns the errors that both sides have named.</summary>
+    private async Task<HashSet<string?>> CompareAsync(Func<int, Func<string, Step>> stepsOf)
+    {
         HashSet<string?> errors = [];
         var seeds = LongTests.AreOn ? 2_000 : LongTests.Cases(100);
         for (var seed = 0; seed < seeds; seed++)
         {
-            var steps = new RandomSteps(seed) { Overflows = true };
             var draft = new DocumentDraft(null);
-            foreach (var step in Enumerable.Repeat($"seed-{(uint)seed}", 25).Select(steps.Next))
+            foreach (var step in Enumerable.Repeat($"seed-{(uint)seed}", 25).Select(stepsOf(seed)))
             {
                 var before = draft.Document?.ToJsonString();
 
@@ -32,7 +48,7 @@ public sealed class DocumentDraftTests : DeviceTest
             }
         }
 
-        Assert.Superset(new HashSet<string?> { null, "not-found", "condition-failed", "guard-failed", "document-mismatch" }, errors);
+        return errors;
     }
 
     private async Task<string?> SendAsync(Step step)

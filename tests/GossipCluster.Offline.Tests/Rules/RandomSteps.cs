@@ -36,7 +36,7 @@ internal sealed class RandomSteps(int seed)
 
     private JsonNode? ValueFor(string part) => part switch
     {
-        "increment" => JsonNode.Parse(OneOf("1", "-2", "0", """{"by":-1,"at_least":0}""")),
+        "increment" => JsonNode.Parse(OneOf("1", "-2", "0", "0.25", """{"by":-1,"at_least":0}""")),
         "append" => new JsonArray(NextValue()),
         _ => NextValue(),
     };

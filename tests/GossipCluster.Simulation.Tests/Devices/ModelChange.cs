@@ -12,7 +12,7 @@ internal sealed class ModelChange(IReadOnlyList<Intent> intents)
 
     public int MadeInWeek { get; init; }
 
-    /// <summary>The device's own creations of the documents that it showed when it made this change.</summary>
+    /// <summary>The device's own creations and replacements of the documents that it showed when it made this change.</summary>
     public IReadOnlyList<ModelChange> BuildsOn { get; init; } = [];
 
     /// <summary>The first moment that contains the change; null if it has not taken effect.</summary>
@@ -26,6 +26,10 @@ internal sealed class ModelChange(IReadOnlyList<Intent> intents)
     public bool IsReportedAsRefused { get; set; }
 
     public bool Creates(string key) => intents.Any(intent => intent.Verb == Verb.Create && intent.Key == key);
+
+    /// <summary>True if it replaces the document that another intent edits.</summary>
+    public bool ReplacesBaseOf(Intent edit) =>
+        edit.Verb is Verb.Add or Verb.Take && intents.Any(intent => intent.Verb == Verb.Replace && intent.Key == edit.Key);
 
     public override string ToString() => $"change {intents[0].Label} ({string.Join(", ", intents)})";
 }

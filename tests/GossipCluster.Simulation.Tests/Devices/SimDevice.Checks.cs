@@ -115,7 +115,8 @@ internal sealed partial class SimDevice
 
         // A copy of a file can doubt a creation that has taken effect.
         var failed = Family.Changes.TakeWhile(earlier => earlier != change).Where(earlier => earlier.AppliedAt is null || MayLackOutcomes);
-        return failed.Any(earlier => change.Intents.Any(intent => !intent.MayCreate && earlier.Creates(intent.Key)));
+        return failed.Any(earlier => change.Intents.Any(intent =>
+            (!intent.MayCreate && earlier.Creates(intent.Key)) || earlier.ReplacesBaseOf(intent)));
     }
 
     /// <summary>What a file has in common with its backups and copies.</summary>

@@ -160,9 +160,10 @@ internal sealed partial class SimDevice
             .Select(intent => intent.Verb == Verb.AddOrCreate && IsKnown(intent.Key) ? intent with { Verb = Verb.Add } : intent)
             .ToList();
         var creations = intents.Where(intent => !intent.MayCreate).Select(intent => View.CreationOf(intent.Key));
+        var bases = creations.Concat(intents.Select(View.ReplacementUnder));
         return new ModelChange(meant)
         {
-            IsOfDevice = true, MadeAt = _history.Moment, MadeInWeek = _history.Week, BuildsOn = [.. creations.OfType<ModelChange>()],
+            IsOfDevice = true, MadeAt = _history.Moment, MadeInWeek = _history.Week, BuildsOn = [.. bases.OfType<ModelChange>()],
         };
     }
 

@@ -31,6 +31,13 @@ internal sealed class ViewOracle(Simulation world, BucketHistory history)
         return intent is not null && intent.Label == this[key]?.By ? change : null;
     }
 
+    /// <summary>The file's own change that has last stored the document of an edit, if that is a replacement.</summary>
+    public ModelChange? ReplacementUnder(Intent edit)
+    {
+        var (change, intent) = Own.FindLast(own => own.Intent.Key == edit.Key && own.Intent.Verb is Verb.Create or Verb.Replace);
+        return intent is not null && change.ReplacesBaseOf(edit) ? change : null;
+    }
+
     /// <summary>Checks one document. Returns true if it looks different than before.</summary>
     /// <param name="who">The device, for the error.</param>
     /// <param name="key">The key.</param>

@@ -43,11 +43,16 @@ public sealed record SyncDevice : OnDevices
     /// <summary>A user with so many devices in the bucket cannot register another one.</summary>
     public int UserDevicesMax { get; init; } = DeviceLimits.UserDevicesMax;
 
+    /// <summary>True if the device counts on the newer rules of documents, even with an integer amount for a stored decimal.</summary>
+    /// <remarks>The node that takes the request checks that, so it does not travel.</remarks>
+    public bool IsExtended { get; init; }
+
     /// <inheritdoc/>
     public override string? Complaint => Device.Complaint ?? CheckNumbers() ?? CheckRanges() ?? CheckChanges();
 
     /// <inheritdoc/>
-    public override Capability? Needs => Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
+    public override Capability? Needs =>
+        IsExtended ? Capability.Elements : Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
 
     /// <summary>If its own batch changes the bucket, the request runs again. That saves the device a round trip.</summary>
     internal override Patience Patience => new() { ForChange = WaitTime, RunsAgain = true };

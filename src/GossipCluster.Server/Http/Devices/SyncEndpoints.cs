@@ -1,5 +1,6 @@
 using GossipCluster.Client.Devices;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
@@ -18,6 +19,9 @@ internal sealed class SyncEndpoints(
     {
         Sentence = "Too many devices wait on this node. They may use half of connections-per-address-max, and half of all connections.",
     };
+
+    // A node of 0.5 answers with the same title, so a device has only one case.
+    private static readonly Refusal OnlyBasicSteps = new(400, "bad-sync", "The server takes only basic steps until its upgrade is done.");
 
     // Each waiting request holds a connection, and all may come from one application.
     private readonly long _waitingMax = Math.Min(connections.CountMax, gateway.Options.ConnectionsPerAddressMax) / 2;
@@ -87,6 +91,8 @@ internal sealed class SyncEndpoints(
     private async Task<Refusal?> RunAsync(HttpContext http, WriteCommand command, CancellationToken cancel)
     {
         var reply = await gateway.Store.WriteAsync(command).AsTask().WaitAsync(cancel);
+        if (reply is WriteReply.Refused { Error.Problem: OperationProblem.OlderNodes }) return OnlyBasicSteps;
+
         return reply is WriteReply.Written { Result: DeviceReply result } ? await SendAsync(http, result) : Refusal.Of(reply, command);
     }
 

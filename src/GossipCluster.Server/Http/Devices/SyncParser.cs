@@ -41,7 +41,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
 
         if (!SyncRequest.TryParse(body.Bytes, out var request, out var error)) return new Refusal(400, error.Error, error.Message);
         if (AddRanges(request.Ranges ?? []) is { } badRange) return badRange;
-        if (AddChanges(request.Changes ?? []) is { } noMemory) return noMemory;
+        if (AddChanges(request.Changes ?? [], request.Extended) is { } noMemory) return noMemory;
 
         sync = new SyncDevice(new DeviceName(user, request.Device), _changes, _ranges)
         {
@@ -50,6 +50,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             Epoch = request.Epoch,
             WaitTime = TimeSpan.FromSeconds(request.Wait),
             UserDevicesMax = devicesMax,
+            IsExtended = request.Extended,
         };
         return sync.Complaint is { } complaint ? BadSync(complaint) : null;
     }
@@ -65,7 +66,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         return null;
     }
 
-    private Refusal? AddChanges(IReadOnlyList<SentChange> changes)
+    private Refusal? AddChanges(IReadOnlyList<SentChange> changes, bool isExtended)
     {
         foreach (var sent in changes)
         {
@@ -77,6 +78,12 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
                 if (bad.RetryAfter is not null) return _changes.Count > 0 ? null : bad;
 
                 refusal = new ChangeRefusal(bad.Title, bad.Sentence);
+                steps.Clear();
+            }
+            else if (!isExtended && steps.Exists(step => step.Operation.Needs is not null))
+            {
+                // An endpoint of 0.5 shows a match to its rules as if it were the name of a member.
+                refusal = new ChangeRefusal(SyncError.NotExtended.Error, SyncError.NotExtended.Message);
                 steps.Clear();
             }
 

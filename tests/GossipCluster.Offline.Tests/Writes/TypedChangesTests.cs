@@ -1,20 +1,44 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Writes;
 using GossipCluster.Tests;
 
-namespace GossipCluster.Offline.Tests;
+namespace GossipCluster.Offline.Tests.Writes;
 
 public sealed class TypedChangesTests : DeviceTest
 {
-    [Theory]
-    [InlineData("""{"Count":5}""", 5)]
-    [InlineData("""{"count":2147483647}""", int.MaxValue)]
-    public async Task An_increment_that_its_class_could_not_read_throws_and_writes_nothing(string stored, int count)
+    [Slow]
+    [Fact]
+    public async Task An_increment_uses_the_stored_name()
     {
-        await StoreAsync("totals", stored);
+        await StoreAsync("totals", """{"Count":5}""");
+        var shop = await StartSyncedAsync();
+
+        await CountAsync(shop);
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal("""{"Count":6}""", await StoredAsync("totals"));
+    }
+
+    [Slow]
+    [Fact]
+    public async Task An_append_starts_a_list_that_is_stored_as_null()
+    {
+        await StoreAsync("cart", """{"tags":null}""");
+        var shop = await StartSyncedAsync();
+
+        await shop.AppendAsync("cart", (Order cart) => cart.Tags, "gift", Cancel);
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal("""{"tags":["gift"]}""", await StoredAsync("cart"));
+    }
+
+    [Fact]
+    public async Task An_increment_that_its_class_could_not_read_throws_and_writes_nothing()
+    {
+        await StoreAsync("totals", """{"count":2147483647}""");
         var shop = await StartSyncedAsync();
 
         var refused = await Assert.ThrowsAsync<GossipClusterException>(
@@ -23,7 +47,7 @@ public sealed class TypedChangesTests : DeviceTest
 
         Assert.Equal("document-mismatch", refused.Title);
         Assert.Matches("'totals'.*class Totals could not read.*count", refused.Message);
-        Assert.Equal((count, 0), (CountIn(shop), shop.Status.WaitingCount));
+        Assert.Equal((int.MaxValue, 0), (CountIn(shop), shop.Status.WaitingCount));
     }
 
     [Fact]
@@ -59,7 +83,7 @@ public sealed class TypedChangesTests : DeviceTest
     public void A_change_allocates_no_more_when_the_collections_of_its_document_have_grown()
     {
         var copy = new BucketCopy(new MemoryBucketFile(), "till", () => 7);
-        var order = new DocumentClass(typeof(Order), JsonSerializerOptions.Web);
+        var json = DocumentJson.Default;
         copy.Make([Step.Create("cart", new JsonObject { ["items"] = new JsonObject() })], DateTimeOffset.UnixEpoch);
 
         var few = BytesForEachOf(500);
@@ -72,8 +96,10 @@ public sealed class TypedChangesTests : DeviceTest
             var before = GC.GetAllocatedBytesForCurrentThread();
             for (var i = 0; i < changes; i++)
             {
-                var edit = JsonNode.Parse($$$"""{"append":{"/tags":["x"]},"increment":{"/items/{{{copy.LastId}}}":1}}""")!;
-                copy.MakeTyped([(Step.Edit("cart", edit.AsObject()), order)], DateTimeOffset.UnixEpoch);
+                var item = $"{copy.LastId}";
+                var writes = TypedWrite.Update<Order>(
+                    "cart", initial: null, change => change.Append(cart => cart.Tags, "x").Increment(cart => cart.Items[item]), json);
+                copy.Make(TypedChanges.StepsOf(writes, copy.ViewOf), DateTimeOffset.UnixEpoch);
             }
 
             return (GC.GetAllocatedBytesForCurrentThread() - before) / changes;

@@ -1,15 +1,15 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Client;
+using GossipCluster.Client.Edits;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 
-namespace GossipCluster.Offline;
+namespace GossipCluster.Offline.Writes;
 
 /// <summary>The class that an edit was made with. It must still be able to read the document afterwards.</summary>
 /// <remarks>It first reads an excerpt with shortened collections, so that a write does not get slower as they grow.</remarks>
-internal sealed class DocumentClass(Type type, JsonSerializerOptions options)
+internal sealed class DocumentClass(Type type, DocumentJson json)
 {
     // A converter can read a short array as one value, such as a point.
     private const int ExcerptElementsMax = 4;
@@ -19,11 +19,11 @@ internal sealed class DocumentClass(Type type, JsonSerializerOptions options)
     /// <param name="edit">The edit.</param>
     public Refusal? Check(DocumentDraft draft, Step edit)
     {
-        var names = new ParsedEdit(edit).Steps.SelectMany(write => write.Names()).ToHashSet(StringComparer.Ordinal);
-        if (ErrorOf(ExcerptOf(draft.Document, type, names)) is null) return null;
+        var tokens = new ParsedEdit(edit).Steps.SelectMany(write => EditPointer.TokensOf(write.Pointer)).ToHashSet(StringComparer.Ordinal);
+        if (ErrorOf(ExcerptOf(draft.Document, type, tokens)) is null) return null;
 
         draft.Undo();
-        var wasReadable = ErrorOf(ExcerptOf(draft.Document, type, names)) is null && ErrorOf(draft.Document) is null;
+        var wasReadable = ErrorOf(ExcerptOf(draft.Document, type, tokens)) is null && ErrorOf(draft.Document) is null;
         draft.Apply(edit, checksGuards: false);
         if (!wasReadable || ErrorOf(draft.Document) is not { } error) return null;
 
@@ -35,7 +35,7 @@ internal sealed class DocumentClass(Type type, JsonSerializerOptions options)
     {
         try
         {
-            _ = document?.Deserialize(options.GetTypeInfo(type));
+            if (document is not null) json.Read(document, type);
             return null;
         }
         catch (Exception unreadable)
@@ -46,17 +46,23 @@ internal sealed class DocumentClass(Type type, JsonSerializerOptions options)
     }
 
     /// <summary>Copies a value with only the first elements of arrays, and only the named entries of dictionaries.</summary>
-    private JsonNode? ExcerptOf(JsonNode? value, Type? readAs, HashSet<string> names)
+    private JsonNode? ExcerptOf(JsonNode? value, Type? readAs, HashSet<string> tokens)
     {
         if (value is null or JsonValue) return value?.DeepClone();
 
-        var contract = readAs is not null && options.TryGetTypeInfo(readAs, out var known) ? known : null;
+        var contract = readAs is not null && json.Options.TryGetTypeInfo(readAs, out var known) ? known : null;
         if (value is JsonArray elements)
-            return new JsonArray([.. elements.Take(ExcerptElementsMax).Select(first => ExcerptOf(first, contract?.ElementType, names))]);
+        {
+            // An edit can change what an element is matched by, so it could be any.
+            var count = tokens.Any(token => ElementMatch.IsToken(token)) ? elements.Count : ExcerptElementsMax;
+            return new JsonArray([.. elements.Take(count).Select(element => ExcerptOf(element, contract?.ElementType, tokens))]);
+        }
 
         var members = value.AsObject();
-        var kept = contract?.Kind == JsonTypeInfoKind.Dictionary ? names.Where(members.ContainsKey) : members.Select(member => member.Key);
-        return new JsonObject(kept.Select(name => KeyValuePair.Create(name, ExcerptOf(members[name], TypeOf(name), names))));
+        var kept = contract?.Kind == JsonTypeInfoKind.Dictionary
+            ? tokens.Select(EditPointer.Unescape).Distinct(StringComparer.Ordinal).Where(members.ContainsKey)
+            : members.Select(member => member.Key);
+        return new JsonObject(kept.Select(name => KeyValuePair.Create(name, ExcerptOf(members[name], TypeOf(name), tokens))));
 
         Type? TypeOf(string name) => contract?.ElementType
             ?? contract?.Properties.FirstOrDefault(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase))?.PropertyType;

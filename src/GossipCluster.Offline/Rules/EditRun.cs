@@ -1,0 +1,131 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GossipCluster.Client;
+using GossipCluster.Client.Edits;
+using GossipCluster.Offline.Protocol;
+
+namespace GossipCluster.Offline.Rules;
+
+/// <summary>Runs the defaults and writes of one edit below the root. It finds the slots of all writes before it changes any.</summary>
+internal sealed class EditRun(JsonObject document, Journal journal, bool checksGuards)
+{
+    private static readonly Refusal NoParent = new(Problem.DocumentMismatch, "has no object around it");
+    private static readonly Refusal NoElement = new(Problem.DocumentMismatch, "names an element that is missing");
+    private static readonly Refusal NoArray = new(Problem.DocumentMismatch, "is not an array");
+    private static readonly Refusal NamedTwice = new(Problem.DocumentMismatch, "changes an element that another match changes too");
+
+    private readonly List<(EditStep Step, Slot Slot)> _writes = [];
+    private readonly Dictionary<JsonArray, Arrangement> _arrangements = [];
+
+    // The token that each changed element is named by; null if it is removed.
+    private readonly Dictionary<Slot, string?> _claims = [];
+
+    public Refusal? Run(ParsedEdit edit)
+    {
+        var outerFirst = edit.MemberDefaults.OrderBy(given => given.Pointer.Length);
+        foreach (var step in outerFirst.Concat(edit.Steps.Where(step => step.IsWrite)))
+        {
+            if (Plan(step) is { } refusal) return About(step, refusal);
+        }
+
+        foreach (var (step, slot) in _writes)
+        {
+            if (Write(step, slot) is { } refusal) return About(step, refusal);
+        }
+
+        foreach (var (array, arrangement) in _arrangements) journal.Refill(array, arrangement.Result(journal.Create));
+        return null;
+    }
+
+    private static Refusal About(EditStep step, Refusal refusal) => refusal with { Message = $"'{step.Pointer}' {refusal.Message}." };
+
+    private static ExactNumber? NumberIn(Slot slot)
+    {
+        if (!slot.Exists) return ExactNumber.Of(0);
+        return slot.Value?.GetValueKind() == JsonValueKind.Number
+            ? ExactNumber.Parse(Encoding.UTF8.GetBytes(slot.Value.ToJsonString()))
+            : null;
+    }
+
+    private Refusal? Plan(EditStep step)
+    {
+        var tokens = EditPointer.TokensOf(step.Pointer);
+        var removed = step.Kind == EditKind.Remove && tokens.Length > 1 ? ElementMatch.Parse(tokens[^1]) : null;
+        if (removed is not null) tokens = tokens[..^1];
+
+        var path = Slot.Along(document, tokens);
+        if (path.Count < tokens.Length) return ElementMatch.IsToken(tokens[path.Count]) ? NoElement : NoParent;
+        if (!path.Zip(tokens, TryClaim).All(isFree => isFree)) return NamedTwice;
+
+        var slot = path[^1];
+        if (removed is not null) return PlanRemove(slot, removed);
+        if (step.Kind == EditKind.Arrange) return PlanEntries(slot, step.Entries);
+
+        if (step.IsWrite) _writes.Add((step, slot));
+        else if (!slot.Exists) journal.Set(slot, step.Value);
+        return null;
+    }
+
+    private bool TryClaim(Slot slot, string? token) => !slot.IsElement || _claims.TryAdd(slot, token) || _claims[slot] == token;
+
+    private Refusal? PlanRemove(Slot slot, ElementMatch match)
+    {
+        if (!slot.Exists) return null;
+        if (slot.Value is not JsonArray array) return NoElement;
+
+        foreach (var index in match.IndexesIn(array))
+        {
+            if (!TryClaim(new Slot(array, Name: null, index), token: null)) return NamedTwice;
+            ArrangementOf(array).Remove(index);
+        }
+
+        return null;
+    }
+
+    private Refusal? PlanEntries(Slot slot, IReadOnlyList<ArrangeEntry> entries)
+    {
+        if (!slot.Exists && entries.All(entry => entry.Moved is not null)) return null;
+        if (journal.ArrayIn(slot) is not { } array) return NoArray;
+
+        ArrangementOf(array).Plan(entries);
+        return null;
+    }
+
+    private Arrangement ArrangementOf(JsonArray array)
+    {
+        if (!_arrangements.ContainsKey(array)) _arrangements[array] = new Arrangement(array);
+        return _arrangements[array];
+    }
+
+    private Refusal? Write(EditStep step, Slot slot)
+    {
+        if (step.Kind == EditKind.Increment) return Increment(step, slot);
+        if (step.Kind == EditKind.Append) return Append(step, slot);
+
+        if (step.Kind == EditKind.Remove) journal.Remove(slot.Parent.AsObject(), slot.Name!);
+        else journal.Set(slot, step.Value);
+        return null;
+    }
+
+    private Refusal? Increment(EditStep step, Slot slot)
+    {
+        if (NumberIn(slot) is not { } start) return new Refusal(Problem.DocumentMismatch, "is not a number that can be incremented");
+
+        var result = start.Plus(ExactNumber.Of(step.By));
+        if (checksGuards && step.AtLeast is { } least && result.IsLessThan(ExactNumber.Of(least)))
+            return new Refusal(Problem.GuardFailed, $"would be {result}, less than {ExactNumber.Of(least)}");
+        if (!result.IsInRange) return new Refusal("counter-overflow", "would not fit into 64 bits");
+
+        journal.Set(slot, JsonNode.Parse(result.ToString()));
+        return null;
+    }
+
+    private Refusal? Append(EditStep step, Slot slot)
+    {
+        if (journal.ArrayIn(slot) is not { } array) return NoArray;
+
+        journal.Append(array, step.Value!.AsArray());
+        return null;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GossipCluster.Client;
+using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
+
+namespace GossipCluster.Offline.Writes;
+
+/// <summary>One write of a transaction.</summary>
+/// <param name="Key">The document.</param>
+/// <param name="FitTo">Makes the steps for the document that the device shows, or for null. It leaves that document as it is.</param>
+/// <param name="Class">The class that must still read the document afterwards.</param>
+internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, DocumentClass? Class = null)
+{
+    /// <summary>True if <see cref="FitTo"/> runs a callback of the application, which must not hold the lock of the file.</summary>
+    public bool CallsBack { get; init; }
+
+    public static TypedWrite Of(Step step) => new(step.Key, _ => [step]);
+
+    /// <summary>The first write does nothing, unless a stored value needs a repair before it can take the change.</summary>
+    public static TypedWrite[] Update<T>(string key, JsonObject? initial, Action<DocumentChange<T>> change, DocumentJson json)
+    {
+        var typed = DocumentChange<T>.Of(change, json);
+        return
+        [
+            new TypedWrite(key, shown => typed.FitTo(shown ?? initial).Repair is { } repair ? StepsOf(repair, shown) : []),
+            new TypedWrite(key, shown => StepsOf(typed.FitTo(shown ?? initial).Steps, shown), new DocumentClass(typeof(T), json)),
+        ];
+
+        Step[] StepsOf(DocumentSteps fitted, JsonObject? shown)
+        {
+            var steps = Parse(fitted, initial);
+
+            // A rule for basic steps expects no default beside an increment or an append.
+            var basic = steps.Where(step => !step.IsMemberDefault || !steps.Any(write => write.IsWrite && write.Pointer == step.Pointer));
+            return new EditForms(key, shown, json.ConstantsOf(typeof(T))).StepsOf(steps, [.. basic], EditMode.Merge);
+        }
+    }
+
+    public static TypedWrite Edit<T>(string bucket, string key, T? initial, Func<T, T> edit, EditMode mode, DocumentJson json)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(edit);
+        return new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { CallsBack = true };
+
+        Step[] Fit(JsonObject? shown)
+        {
+            if (shown is null && initial is null)
+                throw new Refusal(Problem.NotFound, $"The document '{key}' cannot be changed. It does not exist.").ToException();
+
+            JsonElement? stored = shown is null ? null : JsonElement.Parse(shown.ToJsonString());
+            var (edited, difference) = ObjectEdit.Run(stored, initial, edit, json, $"{bucket}/{key}");
+
+            // The document may exist only through a waiting change, which can still be refused.
+            var creation = shown is null || initial is null ? null : json.Write(initial);
+            var steps = Parse(difference.ForDevice(mode, StepForm.Current), creation);
+            var forms = new EditForms(key, shown, json.ConstantsOf(edited.GetType()));
+            if (!difference.IsChanged) return forms.DefaultsOf(steps);
+
+            return forms.StepsOf(steps, Parse(difference.ForDevice(mode, StepForm.Older), creation), mode);
+        }
+    }
+
+    private static IReadOnlyList<EditStep> Parse(DocumentSteps steps, JsonObject? initial)
+    {
+        if (initial is not null) steps.Default(string.Empty, initial);
+        return new ParsedEdit(Step.Edit(string.Empty, steps.Json)).Steps;
+    }
+}

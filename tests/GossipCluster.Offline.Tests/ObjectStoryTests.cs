@@ -1,0 +1,138 @@
+using GossipCluster.Client;
+using GossipCluster.Extensions;
+
+namespace GossipCluster.Offline.Tests;
+
+/// <summary>Each story ends the same without a rule, and with a rule that knows only basic steps.</summary>
+[Slow]
+public sealed class ObjectStoryTests : JobTest
+{
+    public static TheoryData<OfflineStepSet?> Rules => [(OfflineStepSet?)null, (OfflineStepSet?)OfflineStepSet.Basic];
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Two_prices_do_not_mix(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await EditAsync(Ann, job => job.Price = new(16_000, "JPY"));
+        await EditAsync(Bob, job => job.Price = new(120, "EUR"));
+
+        Assert.Equal(new Money(16_000, "JPY"), (await SyncAsync()).Price);
+        Assert.Equal(["guard-failed"], ErrorsOfBob);
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Ticks_notes_and_the_order_of_a_checklist_all_stay(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await EditAsync(Ann, job => job.Lines[0].Done = true, job => job.Lines.Reverse(), job => job.Lines.Add(new() { Id = 3 }));
+        await EditAsync(Bob, job => job.Lines[1].Done = true, job => job.Lines[0].Note = "gas", job => job.Lines.Insert(1, new()));
+        Bob = await StartAsync("bob");
+
+        Assert.Equal("2x 1xgas 0 3", (await SyncAsync()).Checklist());
+        Assert.Empty(ErrorsOfBob);
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Conflicts_in_a_list_are_reported_and_spare_other_changes(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await EditAsync(Ann, job => job.Lines[0].Note = "a", job => job.Lines.RemoveAt(1));
+        await EditAsync(Bob, job => job.Lines[0].Note = "b", job => job.Lines.RemoveAt(1), job => job.Lines[0].Done = true);
+
+        Assert.Equal("1xa", (await SyncAsync()).Checklist());
+        Assert.Equal(["guard-failed", "guard-failed"], ErrorsOfBob);
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Hours_add_up(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await EditAsync(Ann, job => job.Hours += 1.5m);
+        await EditAsync(Bob, job => job.Hours += 2, job => job.Hours += 0.25m);
+
+        Assert.Equal(3.75m, (await SyncAsync()).Hours);
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Edits_of_a_refused_report_spare_an_equal_one(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await EditAsync(Ann, job => job.Report = new("crew", "draft"));
+        await EditAsync(Bob, job => job.Report = new("crew", "draft"));
+        Bob = await StartAsync("bob");
+        await EditAsync(Bob, job => job.Report = job.Report! with { Text = "unsafe" }, job => job.Stock = 3, job => job.Report = null);
+
+        var result = await SyncAsync();
+
+        Assert.Equal((new Report("crew", "draft"), 3), (result.Report, result.Stock));
+        Assert.Equal(["guard-failed", "follows-refused", "follows-refused"], ErrorsOfBob);
+    }
+
+    [Theory]
+    [InlineData(OfflineStepSet.Basic)]
+    [InlineData(OfflineStepSet.Extended)]
+    public async Task Edits_of_a_refused_line_spare_another_with_its_id(OfflineStepSet rule)
+    {
+        await BeginAsync(rule);
+        await EditAsync(Ann, job => job.Lines.Add(new() { Id = 3 }));
+        await EditAsync(Bob, job => job.Lines.Add(new() { Id = 3, Note = "rude" }), job => job.Lines[2].Done = true);
+        await EditAsync(Bob, job => job.Lines[0].Done = true, job => job.Lines.Add(new() { Id = 4 }), job => job.Lines.RemoveAt(2));
+
+        Assert.Equal("1x 2 3 4", (await SyncAsync()).Checklist());
+        Assert.Equal(["forbidden", "follows-refused", "follows-refused"], ErrorsOfBob);
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Defaults_that_others_or_earlier_edits_store_fail_no_guard(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule, stored: "{}");
+        await Cluster.EditAsync<Job>("shop", "job", job => job.Stock = 10, cancel: Cancel);
+        await Bob.EditAsync<Job>("job", job => job.Hours++, EditMode.IfUnchanged, Cancel);
+        await EditAsync(Bob, job => job.Price = new(5, "USD"), job => job.Lines[1].Done = true);
+        await Bob.UpdateAsync<Job>("job", change => change.Expect(job => job.Stock, 10).Set(job => job.Stock, 4), Cancel);
+
+        var result = await SyncAsync();
+
+        Assert.Empty(ErrorsOfBob);
+        Assert.Equal((1, new Money(5, "USD"), "1 2x", 4), (result.Hours, result.Price, result.Checklist(), result.Stock));
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Edits_in_a_transaction_see_its_earlier_writes_and_fail_with_it(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await EditAsync(Ann, job => job.Lines.RemoveAt(1));
+        await TickAsync(id: 1);
+        await TickAsync(id: 2);
+        Assert.False(await Bob.Transaction().Delete("job").Edit<Job>("job", job => job.Stock--).TryCommitAsync(Cancel));
+
+        var result = await SyncAsync();
+
+        Assert.Equal(("1x", 1, 1), (result.Checklist(), result.Hours, CountIn(Bob)));
+        Assert.Single(ErrorsOfBob);
+
+        Task TickAsync(int id) => Bob.Transaction()
+            .Update<Job>("job", change => change.Set(job => job.Lines.First(line => line.Id == id).Done, true))
+            .Edit<Job>("job", job => job.Hours += job.Lines.Count(line => line.Done))
+            .EditOrCreate("totals", new Totals(0), totals => new Totals(totals.Count + 1))
+            .CommitAsync(Cancel);
+    }
+
+    [Fact]
+    public async Task A_new_member_starts_at_what_its_class_reads()
+    {
+        await BeginAsync(stored: "{}");
+        await Ann.IncrementAsync<Job>("job", job => job.Stock, -1, Cancel);
+        await EditAsync(Bob, job => job.Hours = 0);
+
+        Assert.Equal(9, (await SyncAsync()).Stock);
+        Assert.Contains("\"hours\":0", await StoredAsync("job"), StringComparison.Ordinal);
+    }
+}
