@@ -29,7 +29,7 @@ internal sealed class DocumentJson
         _reading.MakeReadOnly();
         if (given.TypeInfoResolver is null) return;
 
-        Options.TypeInfoResolver = new Hierarchies(given.TypeInfoResolver);
+        Options.TypeInfoResolver = new Hierarchies(given.TypeInfoResolver.WithAddedModifier(WrittenObjects.RefuseUnsetArrays));
         if (given.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles)
         {
             _withReferences = new JsonSerializerOptions(Options);
@@ -86,12 +86,12 @@ internal sealed class DocumentJson
 
     public StoredClass ClassOf(Type type) => _classes.GetOrAdd(
         Nullable.GetUnderlyingType(type) ?? type,
-        static (one, json) => new StoredClass(json.ContractOf(one), (Hierarchies)json.Options.TypeInfoResolver!),
+        static (one, json) => new StoredClass(json.ContractOf(one), (Hierarchies)json.Options.TypeInfoResolver!, json),
         this);
 
-    /// <summary>True if a member is stored, but never read back.</summary>
+    /// <summary>True if a member is stored, but follows from other members and is never read back.</summary>
     public bool IsComputed(JsonTypeInfo owner, JsonPropertyInfo property) =>
-        ClassOf(owner.Type).Find(property.Name) is { IsComputed: true };
+        Array.Exists(ClassOf(owner.Type).Recomputed, member => member.Name == property.Name);
 
     /// <inheritdoc cref="StoredClass.Constants"/>
     public IReadOnlyDictionary<string, JsonNode?> ConstantsOf(Type type) => ClassOf(type).Constants;

@@ -9,6 +9,7 @@ namespace GossipCluster.Client.Tests.Documents;
 [JsonSerializable(typeof(Box<IAddressed>)), JsonSerializable(typeof(Box<(Point, Point?)>)), JsonSerializable(typeof(Account))]
 [JsonSerializable(typeof(Invoice)), JsonSerializable(typeof(Wallet)), JsonSerializable(typeof(Assortment))]
 [JsonSerializable(typeof(Ticket)), JsonSerializable(typeof(Folder)), JsonSerializable(typeof(System.Text.Json.JsonElement))]
+[JsonSerializable(typeof(Box<ImmutableArray<int>>))]
 internal sealed partial class ClassesJson : JsonSerializerContext;
 
 internal sealed record Box<T>(T Value);
@@ -44,6 +45,7 @@ internal sealed class Account
 
     private readonly List<int> _payments = [];
     private readonly Stack<int> _undo = [];
+    private List<int>? _history;
     private int _last;
 
     public Account(string name) => Owner = name;
@@ -61,6 +63,8 @@ internal sealed class Account
     public int Last => _last;
 
     public ReadOnlyCollection<int> Payments => _payments.AsReadOnly();
+
+    public IReadOnlyList<int> History => _history ??= [];
 
     public IEnumerable<int> Undo => _undo;
 
@@ -82,6 +86,7 @@ internal sealed class Account
     {
         _payments.Add(amount);
         _undo.Push(amount);
+        _history = [.. History, amount];
         _last = amount;
         Balance += amount;
     }
@@ -117,7 +122,16 @@ internal sealed record Invoice(int[] Prices)
 
 internal sealed class Wallet
 {
+    private readonly List<int> _log = [];
     private int _cents;
+
+    public IReadOnlyList<int> Entries => _log.AsReadOnly();
+
+    public int Sum => _log.Sum();
+
+    public Folder Folder { get; set; } = new();
+
+    public List<Folder> Files => Folder.Children;
 
     public decimal Euros => _cents / 100m;
 
@@ -162,6 +176,8 @@ internal sealed record Ticket(int Size = 5)
     public Guid Id { get; set; } = Guid.NewGuid();
 
     public DateOnly Due { get; set; } = DateOnly.FromDateTime(DateTime.Today.AddYears(2));
+
+    public int Month { get; set; } = DateTime.Today.Month;
 
     public long Seconds { get; set; } = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -85,6 +86,22 @@ public abstract class ClassesTests(IJsonTypeInfoResolver resolver)
 
         Assert.Matches("Wallet.Euros.*setter", Assert.Throws<NotSupportedException>(() => Json().Write(wallet)).Message);
     }
+
+    [Fact]
+    public void A_view_is_filled_whatever_its_field_is_called_unless_another_member_stores_that()
+    {
+        var read = Read<Wallet>("""{"entries":[1,2],"files":[{}]}""");
+
+        Assert.Equal((3, 0), (read.Sum, read.Files.Count));
+    }
+
+    [Fact]
+    public void An_edit_does_not_take_private_state_for_a_stale_computed_member() => Assert.Equal(
+        "sum", Assert.Single(Json().ClassOf(typeof(Wallet)).Recomputed, member => member.Name is "sum" or "euros").Name);
+
+    [Fact]
+    public void An_immutable_array_without_a_value_is_named() => Assert.Matches(
+        "'value' of Box", Assert.Throws<InvalidOperationException>(() => Json().Write(new Box<ImmutableArray<int>>(default))).Message);
 
     [Fact]
     public void Structs_and_tuples_come_back()

@@ -15,6 +15,10 @@ internal sealed class ClassSamples
     // Arguments are made from these numbers. With 0, they are those that an empty document gives.
     private static readonly int[] Seeds = [0, 1, 120];
 
+    // The 3 of DateTime.Today.Month looks like any constant.
+    private static readonly HashSet<string> CalendarParts =
+        new(["year", "quarter", "month", "week", "day", "hour", "minute"], StringComparer.OrdinalIgnoreCase);
+
     private readonly JsonTypeInfo _contract;
     private readonly ConstructorInfo? _constructor;
     private readonly Lazy<object?> _first;
@@ -61,6 +65,13 @@ internal sealed class ClassSamples
     /// <summary>True if the same arguments give the same value of a member.</summary>
     public bool IsRepeatable(JsonPropertyInfo property) => _bySeed.Value.Any(group => SteadyTextOf(property, group) is not null);
 
+    /// <summary>True if a getter gives several values for objects that <paramref name="read"/> makes from different JSON.</summary>
+    public bool FollowsFromStored(JsonPropertyInfo property, Func<JsonNode?, object?> read)
+    {
+        var samples = Seeds.Select(seed => OrNull(() => read(JsonOf(_contract.Type, seed, depth: 0)))).OfType<object>();
+        return samples.Select(sample => TextOf(property, () => property.Get!(sample))).Distinct(StringComparer.Ordinal).Skip(1).Any();
+    }
+
     /// <summary>Runs code of the application on values that it may not expect.</summary>
     public static T? OrNull<T>(Func<T?> attempt)
         where T : class
@@ -94,7 +105,7 @@ internal sealed class ClassSamples
     {
         var time = DateTime.MinValue.AddYears(seed);
         object[] known = [time, new DateTimeOffset(time, TimeSpan.Zero), DateOnly.FromDateTime(time), TimeSpan.FromDays(seed)];
-        if (type.IsEnum) return Enum.ToObject(type, 1);
+        if (type.IsEnum) return Enum.ToObject(type, Math.Min(seed, 1));
         return Array.Find(known, type.IsInstanceOfType)
             ?? (typeof(IConvertible).IsAssignableFrom(type) ? Convert.ChangeType(seed, type, CultureInfo.InvariantCulture) : null)
             ?? ClassReflection.DefaultOf(type);
@@ -103,7 +114,10 @@ internal sealed class ClassSamples
     private string? SteadyTextOf(JsonPropertyInfo property, IEnumerable<object> samples)
     {
         var texts = samples.Select(sample => TextOf(property, () => property.Get!(sample))).Distinct(StringComparer.Ordinal).ToList();
-        return texts is [{ } text] && !MayVary(JsonNode.Parse(text), DateTimeOffset.Now) ? text : null;
+        if (texts is not [{ } text] || MayVary(JsonNode.Parse(text), DateTimeOffset.Now)) return null;
+
+        var isCalendar = property.PropertyType == typeof(DayOfWeek) || CalendarParts.Contains(property.Name);
+        return isCalendar && property.AssociatedParameter is null && text is not ("null" or "0") ? null : text;
     }
 
     private string? TextOf(JsonPropertyInfo property, Func<object?> value) =>

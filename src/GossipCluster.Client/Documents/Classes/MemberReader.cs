@@ -20,7 +20,8 @@ internal sealed class MemberReader(StoredMember member, JsonSerializerOptions re
     {
         try
         {
-            if (member.IsCollection) ReadCollection(owner, stored);
+            if (member.Access == MemberAccess.Unreachable) RequireInitial(owner, stored);
+            else if (member.IsCollection) ReadCollection(owner, stored);
             else ReadValue(owner, stored);
         }
         catch (JsonException wrong)
@@ -34,7 +35,13 @@ internal sealed class MemberReader(StoredMember member, JsonSerializerOptions re
         if (member.Field is { } target) target.SetValue(owner, value);
         else if (member.Access == MemberAccess.Setter) ClassReflection.Call(OwnSetter, owner, value);
         else if (member.Property.Set is { } setter) setter(owner, value);
-        else throw new NotSupportedException($"{member} cannot be filled. Give it a setter, which can be private.");
+        else throw member.Unreadable();
+    }
+
+    private void RequireInitial(object owner, JsonElement stored)
+    {
+        var initial = JsonSerializer.SerializeToElement(member.Holder(owner), member.Contract);
+        if (!JsonElement.DeepEquals(initial, stored)) throw member.Unreadable();
     }
 
     private void ReadValue(object owner, JsonElement stored)
@@ -85,7 +92,7 @@ internal sealed class MemberReader(StoredMember member, JsonSerializerOptions re
     private List<object?[]> ItemsOf(JsonElement stored)
     {
         var items = CollectionReader.ItemsOf(stored, member.Contract, Contract.Options);
-        var isHiddenStack = member.Access == MemberAccess.View && CollectionAccess.IsStack(member.Field!.FieldType);
+        var isHiddenStack = member.Field is not null && CollectionAccess.IsStack(member.Field.FieldType);
         if (isHiddenStack && !CollectionAccess.IsStack(Contract.Type)) items.Reverse();
         return items;
     }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client;
@@ -23,7 +24,8 @@ internal sealed class ReadingContracts(DocumentJson json) : IJsonTypeInfoResolve
             if (stored.Find(properties[i].Name) is not { IsComputed: false, IsParameter: false } member) continue;
 
             var reader = new MemberReader(member, options);
-            if (reader.NeedsJson) properties[i] = TakingJson(properties[i], reader);
+            if (member.Access == MemberAccess.Populated) properties[i].ObjectCreationHandling = JsonObjectCreationHandling.Populate;
+            else if (reader.NeedsJson) properties[i] = TakingJson(properties[i], reader);
             else if (member.Access == MemberAccess.Setter) properties[i].Set = reader.Assign;
         }
 

@@ -8,9 +8,10 @@ namespace GossipCluster.Client;
 internal sealed class StoredClass
 {
     private readonly Lazy<Dictionary<string, JsonNode?>> _constants;
+    private readonly Lazy<StoredMember[]> _recomputed;
     private readonly Dictionary<string, StoredMember> _byName;
 
-    public StoredClass(JsonTypeInfo contract, Hierarchies hierarchies)
+    public StoredClass(JsonTypeInfo contract, Hierarchies hierarchies, DocumentJson json)
     {
         Contract = contract;
         Discriminators = [.. hierarchies.DiscriminatorsOf(contract.Type, contract.Options)];
@@ -21,7 +22,10 @@ internal sealed class StoredClass
         Members = [.. stored.Select(property => new StoredMember(this, property))];
         _byName = Members.ToDictionary(member => member.Name, Names);
         _constants = new Lazy<Dictionary<string, JsonNode?>>(FindConstants);
-        Doubtful = HasHiddenState() ? [.. Members.Where(member => member.Access is MemberAccess.Computed or MemberAccess.View)] : [];
+
+        var hidesState = HasHiddenState();
+        Doubtful = Array.FindAll(Members, one => one.Access == MemberAccess.View || (hidesState && one.Access == MemberAccess.Computed));
+        _recomputed = new Lazy<StoredMember[]>(() => Array.FindAll(Members, member => IsRecomputed(member, json)));
     }
 
     public JsonTypeInfo Contract { get; }
@@ -32,6 +36,9 @@ internal sealed class StoredClass
 
     /// <summary>Members that may show private state. Only reading an object back tells whether they return.</summary>
     public StoredMember[] Doubtful { get; }
+
+    /// <summary>Members that follow from the stored ones, so that an edit may correct their stored values.</summary>
+    public StoredMember[] Recomputed => _recomputed.Value;
 
     public KeyValuePair<string, JsonNode>[] Discriminators { get; }
 
@@ -90,14 +97,18 @@ internal sealed class StoredClass
         return constants;
     }
 
+    private bool IsRecomputed(StoredMember member, DocumentJson json) => member.IsComputed
+        && (!Doubtful.Contains(member) || Samples.FollowsFromStored(member.Property, stored => json.Read(stored, Contract.Type)));
+
     private bool HasHiddenState()
     {
-        // A member that is computed from an ignored one is not meant to come back.
         if (WhyNotCreatable() is not null) return false;
+
+        // A member that is computed from an ignored one is not meant to come back.
         var ignored = Contract.Properties.Where(property => property.Get is null).Select(property => property.AttributeProvider).ToList();
         if (!ClassReflection.IsComplete) return ignored.Count == 0;
 
-        var known = Members.Where(member => member.Access is not (MemberAccess.Computed or MemberAccess.View))
+        var known = Members.Where(member => member.Access != MemberAccess.Computed)
             .Select(member => member.Property.AttributeProvider)
             .Concat(ignored)
             .SelectMany<ICustomAttributeProvider?, FieldInfo?>(member => member is PropertyInfo property

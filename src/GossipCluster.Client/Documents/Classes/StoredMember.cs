@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
@@ -16,8 +17,14 @@ internal enum MemberAccess
     /// <summary>Into a readonly field, or a get-only auto-property.</summary>
     Field,
 
-    /// <summary>Into the private field that the property is named after.</summary>
+    /// <summary>Into the private field or collection that the property shows.</summary>
     View,
+
+    /// <summary>Into the members of the object that the initializer has made, because Native AOT hides its field.</summary>
+    Populated,
+
+    /// <summary>Native AOT hides its field, so it can have only its initial value.</summary>
+    Unreachable,
 
     /// <summary>Not at all, because the constructor computes it, or its getter computes and caches it.</summary>
     Derived,
@@ -38,7 +45,8 @@ internal sealed class StoredMember
         Contract = PropertyContract.Of(property, owner.Contract);
         _comparer = new Lazy<object?>(FindComparer);
         (Access, Field) = FindAccess();
-        if (Field is { IsInitOnly: true } && IsImmutable(Field.FieldType) && owner.Samples.FollowsFromArguments(property))
+        var isFinal = Field is { IsInitOnly: true } || Access == MemberAccess.Unreachable;
+        if (isFinal && IsImmutable(Field?.FieldType ?? Contract.Type) && owner.Samples.FollowsFromArguments(property))
             Access = MemberAccess.Derived;
     }
 
@@ -71,7 +79,21 @@ internal sealed class StoredMember
         ?? Contract.Options.PreferredObjectCreationHandling);
 
     /// <summary>What holds the value. For a view, that is the private collection.</summary>
-    public object? Holder(object owner) => Field is null ? Property.Get!(owner) : Field.GetValue(owner);
+    public object? Holder(object owner)
+    {
+        if (Field is not null) return Field.GetValue(owner);
+        return Access == MemberAccess.View ? PrivateCollections.Unwrap(Property.Get!(owner)) : Property.Get!(owner);
+    }
+
+    /// <summary>The error for a value that cannot get back into this member.</summary>
+    public NotSupportedException Unreadable()
+    {
+        var assembly = Owner.Contract.Type.Assembly.GetName().Name;
+        var trimming = ClassReflection.IsComplete ? null : $" Or keep its field with <TrimmerRootAssembly Include=\"{assembly}\" />.";
+        return new NotSupportedException(
+            $"{this} cannot be read back, because its value comes from a private field. Give it a setter, which can be private."
+            + $"{trimming} If it need not be stored, mark it with [JsonIgnore].");
+    }
 
     public override string ToString() => $"{Owner.Contract.Type.Name}.{(Property.AttributeProvider as MemberInfo)?.Name ?? Name}";
 
@@ -92,10 +114,18 @@ internal sealed class StoredMember
         if (named is not null && IsViewOf(named)) return (MemberAccess.View, named);
         if (backing is not null) return (MemberAccess.Field, backing);
         if (IsPopulated && Contract.Kind == JsonTypeInfoKind.Object) return (MemberAccess.Serializer, null);
+        if (PrivateCollections.IsViewOfOne(this)) return (MemberAccess.View, null);
+        if (!ClassReflection.IsAutomatic(declared)) return (MemberAccess.Computed, null);
 
-        var canFill = IsCollection && CollectionAccess.IsMutable(Contract.Type) && (IsPopulated || ClassReflection.IsAutomatic(declared));
-        return (canFill ? MemberAccess.Field : MemberAccess.Computed, null);
+        if (IsCollection && CollectionAccess.IsMutable(Contract.Type)) return (MemberAccess.Field, null);
+        return (CanPopulate() ? MemberAccess.Populated : MemberAccess.Unreachable, null);
     }
+
+    private bool CanPopulate() => Contract is { Kind: JsonTypeInfoKind.Object, CreateObject: not null, Type.IsValueType: false }
+        && Contract.PolymorphismOptions is null
+        && Owner.Contract is { CreateObject: not null, PolymorphismOptions: null, Options.ReferenceHandler: null }
+        && Owner.Samples.TryGetInitial(Holder, out var initial)
+        && !ReferenceEquals(initial, Holder(Owner.Contract.CreateObject()));
 
     private object? FindComparer() => CollectionAccess.CanHaveComparer(Contract) && Owner.Samples.TryGetInitial(Holder, out var initial)
         ? CollectionAccess.OwnComparerOf(initial)
@@ -115,15 +145,18 @@ internal sealed class StoredMember
         var member => candidate.Equals(member),
     };
 
-    /// <summary>True if the getter fills the field. An id or a mutable collection that is created on demand is still state.</summary>
+    /// <summary>True if the getter fills the field from other members. An id or a list that is created on demand is state.</summary>
     private bool IsCache(FieldInfo candidate)
     {
         if (ClassReflection.DefinitionOf(candidate.FieldType) == typeof(Lazy<>)) return true;
-        if (candidate.IsInitOnly || !IsImmutable(Contract.Type) || Owner.Samples.Create() is not { } sample) return false;
+        if (candidate.IsInitOnly || (IsCollection ? CollectionAccess.IsMutable(Contract.Type) : !IsValue(Contract.Type))) return false;
+        if (Owner.Samples.Create() is not { } sample) return false;
 
         var before = candidate.GetValue(sample);
         var hasRun = ClassSamples.OrNull(() => Property.Get!(sample) ?? sample) is not null;
-        return (!hasRun || !Equals(before, candidate.GetValue(sample))) && Owner.Samples.IsRepeatable(Property);
+        return (!hasRun || !Equals(before, candidate.GetValue(sample)))
+            && Owner.Samples.IsRepeatable(Property)
+            && Owner.Samples.FollowsFromStored(Property, stored => stored.Deserialize(Owner.Contract));
     }
 
     private bool IsImmutable(Type type) => IsCollection

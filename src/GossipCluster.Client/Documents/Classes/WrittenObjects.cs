@@ -1,6 +1,8 @@
 using System.Collections;
+using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client;
@@ -20,16 +22,34 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         else if (contract.Kind != JsonTypeInfoKind.None) CompleteItems(value, written, contract.Options.GetTypeInfo(contract.ElementType!));
     }
 
+    /// <summary>The serializer's own error for an <see cref="ImmutableArray{T}"/> without a value does not name the member.</summary>
+    public static void RefuseUnsetArrays(JsonTypeInfo contract)
+    {
+        if (contract.Options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault) return;
+
+        foreach (var property in contract.Properties.Where(one => one is { Get: not null, ShouldSerialize: null, CustomConverter: null }))
+        {
+            var type = property.PropertyType;
+            if (ClassReflection.DefinitionOf(type) != typeof(ImmutableArray<>)) continue;
+            if (contract.Options.Converters.Any(converter => converter.CanConvert(type))) continue;
+
+            var unset = ClassReflection.DefaultOf(type);
+            var message = $"The member '{property.Name}' of {contract.Type.Name} is an ImmutableArray without a value. Give it [].";
+            property.ShouldSerialize = (_, value) => Equals(value, unset) ? throw new InvalidOperationException(message) : true;
+        }
+    }
+
     private static bool IsScalar(JsonTypeInfo contract) => contract.Kind == JsonTypeInfoKind.None && contract.Type != typeof(object);
 
     /// <summary>True if an ignore condition has dropped a default value, and a read would give another.</summary>
     private static bool IsNeeded(StoredMember member, object? value)
     {
         if (!Equals(value, ClassReflection.DefaultOf(member.Contract.Type))) return false;
-        if (member.Property.IsRequired) return true;
-        return !member.Owner.Constants.TryGetValue(member.Name, out var initial)
-            || !JsonNode.DeepEquals(initial, DocumentJson.NodeOf(value, member.Contract));
+        return !IsInitial(member, DocumentJson.NodeOf(value, member.Contract));
     }
+
+    private static bool IsInitial(StoredMember member, JsonNode? value) =>
+        member.Owner.Constants.TryGetValue(member.Name, out var initial) && JsonNode.DeepEquals(initial, value);
 
     private void CompleteItems(object collection, JsonNode written, JsonTypeInfo element)
     {
@@ -67,14 +87,15 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
     private void CompleteMember(object owner, JsonObject written, StoredMember member)
     {
         var isWritten = written.TryGetPropertyValue(member.Name, out var node);
+        if (isWritten && member.Access == MemberAccess.Unreachable && !IsInitial(member, node)) throw member.Unreadable();
         if (isWritten && IsScalar(member.Contract)) return;
 
         var value = member.Property.Get!(owner);
         if (!isWritten && IsNeeded(member, value)) written[member.Name] = DocumentJson.NodeOf(value, member.Contract);
 
         // The class creates such a part again, such as a command or a comparer.
-        var isOwnPart = member is { Field: not null, Contract: { Kind: JsonTypeInfoKind.Object, Type.IsAbstract: true } }
-            && member.Contract.PolymorphismOptions is null
+        var isOwnPart = member.Access is not (MemberAccess.Serializer or MemberAccess.Setter)
+            && member.Contract is { Kind: JsonTypeInfoKind.Object, Type.IsAbstract: true, PolymorphismOptions: null }
             && member.Owner.Samples.TryGetInitial(member.Holder, out var initial)
             && JsonNode.DeepEquals(DocumentJson.NodeOf(initial, member.Contract), node);
         if (!isOwnPart) Complete(value, node, member.Contract);
@@ -108,11 +129,7 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         {
             // A member that changes by itself, such as an age, cannot be compared.
             var original = TextOf(value);
-            if (TextOf(copy) == original || TextOf(value) != original) continue;
-
-            throw new NotSupportedException(
-                $"{member} at {PlaceOf(written)} would not be read back, because its value comes from a field that is not stored. "
-                + "Give it a setter, which can be private. If it need not be stored, mark it with [JsonIgnore].");
+            if (TextOf(copy) != original && TextOf(value) == original) throw member.Unreadable();
 
             string? TextOf(object owner) =>
                 ClassSamples.OrNull(() => DocumentJson.NodeOf(member.Property.Get!(owner), member.Contract)?.ToJsonString());
