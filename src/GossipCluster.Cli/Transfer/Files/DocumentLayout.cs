@@ -35,7 +35,7 @@ internal sealed record DocumentLayout(string? Key)
     public static string? NoteOnCapitals(IEnumerable<string> names)
     {
         if (names.FirstOrDefault(name => name is [var first, ..] && char.IsUpper(first)) is not { } capitalized) return null;
-        return $"Names keep their case, as in {Excerpt.Quote(capitalized)}. Indexes and increments need the exact name, "
+        return $"Names keep their case, as in {Excerpt.Quote(capitalized)}. Indexes need the exact name, "
             + "and the .NET client uses camel case by default.";
     }
 }
