@@ -22,7 +22,13 @@ internal static class ArrayDifference
         var origins = OriginsOf(after, before);
         if (origins.TrueForAll(origin => origin is null)) return set;
 
-        var removed = Enumerable.Range(0, before.Count).Except(origins.OfType<int>());
+        // An unknown element in the place of a missing one is an assignment. As an insert, it would outlast a concurrent set.
+        SortedSet<int> removed = [.. Enumerable.Range(0, before.Count).Except(origins.OfType<int>())];
+        for (var index = 0; index < origins.Count; index++)
+        {
+            if (origins[index] is null && IsSame(IdentityOf(after[index]), after[index]) && removed.Remove(index)) origins[index] = index;
+        }
+
         List<ElementStep> steps = [.. removed.Select(index => new ElementStep(At(index), new Remove()))];
         foreach (var (origin, text) in origins.Zip(after))
         {

@@ -39,6 +39,9 @@ internal sealed class ArrayElements
     /// <summary>The elements that a read shows, in their order.</summary>
     public List<ArrayElement> Visible { get; } = [];
 
+    /// <summary>The elements that have the mark of a remove.</summary>
+    public List<ArrayElement> Gone { get; } = [];
+
     public List<ArrayAppend> Appends { get; }
 
     /// <summary>An id is the hash of a text, plus its number among equal ones. So two equal defaults have the same elements.</summary>
@@ -65,10 +68,11 @@ internal sealed class ArrayElements
     private void Add(TextPart part, ReadOnlyMemory<byte> text, ArrayAppend? append, int index)
     {
         var edits = _node?[part];
-        if (edits is { IsGone: true }) return;
 
         var element = new ArrayElement(part, new EditedText(edits, text), append, index);
-        Visible.Add(element);
+        if (edits is { IsGone: true }) Gone.Add(element);
+        else Visible.Add(element);
+
         if (_node?[part.Rank]?.Winner is not { IsObject: false } moved) return;
 
         element.Rank = ElementRank.Read(moved.Text.Span);

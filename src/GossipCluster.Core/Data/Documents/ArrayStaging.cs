@@ -19,11 +19,12 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
 
     public async Sliced<OperationError?> Change(OnElements step)
     {
-        var onlyAppends = step is { Elements: [], Placements: [] };
-        if (!onlyAppends && _elements.Visible.Count > ElementFinder.ElementsMax) return DocumentErrors.TooManyElements(_cursor.Path);
+        if (_elements.Visible.Count > ElementFinder.ElementsMax) return DocumentErrors.TooManyElements(_cursor.Path);
 
         var finder = new ElementFinder(_elements.Visible.ConvertAll(element => element.Value.ToJson()), texts.Budget);
-        await stager.Visit(_elements.Visible.Count * ReadBudget.ElementBytes);
+        var work = finder.Elements.Sum(element => element.Length + ReadBudget.ElementBytes);
+        texts.Budget.Spend(work);
+        await stager.Visit(work);
 
         var mismatch = Resolve(step.Elements, finder);
         var placed = Arrange(step.Placements, finder);
@@ -32,7 +33,10 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
 
         List<ReadOnlyMemory<byte>> added =
             [.. step.Placements.Where(each => each.Moved is null).Select(each => each.Inserted), .. step.Appended];
-        if (!onlyAppends && _steps.Count + placed.Count + added.Count == 0) return null;
+        if (_steps.Count + placed.Count + added.Count == 0) return null;
+
+        var count = _elements.Visible.Count(element => !IsRemoved(element)) + added.Count;
+        if (count > ElementFinder.ElementsMax) return DocumentErrors.TooManyElements(_cursor.Path);
 
         var text = DocumentText.ArrayOf(added);
         if (added.Count > 0 && BytesLeftBeside(finder.Elements) < text.Length)
@@ -81,7 +85,7 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
         - elements.Where((_, index) => !IsRemoved(_elements.Visible[index])).Sum(text => text.Length + 1L)
         - _elements.Appends.Sum(append => (long)append.Attempts[0].Path.Length);
 
-    /// <summary>Supersedes the items whose elements are all removed, and returns such appends. Their marks become orphans.</summary>
+    /// <summary>Supersedes the items whose elements are all removed, and returns such appends.</summary>
     /// <param name="staying">The appends that still have an element, and null for the array's own text.</param>
     private HashSet<ArrayAppend> DropEmptied(HashSet<ArrayAppend?> staying)
     {
@@ -95,6 +99,9 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
 
     private async Sliced<OperationError?> ChangeElements(HashSet<ArrayAppend> dropped)
     {
+        foreach (var gone in _elements.Gone.Where(element => element.Append is { } append && dropped.Contains(append)))
+            await RemoveAt(gone.Part, isMarked: false, gone);
+
         foreach (var (element, step) in _steps)
         {
             await stager.Visit(_cursor.Path.Length);

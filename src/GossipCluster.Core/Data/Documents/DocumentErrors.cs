@@ -31,7 +31,7 @@ internal static class DocumentErrors
 
     public static OperationError TooManyElements(ReadOnlySpan<byte> place) => Of(
         OperationProblem.TooLarge,
-        $"'{PointerOf(place)}' has more than {ElementFinder.ElementsMax} elements, so an edit cannot change one. Set the whole array.");
+        $"'{PointerOf(place)}' can have {ElementFinder.ElementsMax} elements if they are edited one by one. Set the whole array.");
 
     public static OperationError LargeText(int bytes, int bytesMax) =>
         Of(OperationProblem.TooLarge, $"A value has {bytes} bytes; at most {bytesMax} are allowed.");

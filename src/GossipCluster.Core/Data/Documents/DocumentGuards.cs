@@ -15,8 +15,8 @@ internal sealed class DocumentGuards(OperationStager stager)
     private readonly Dictionary<ReadOnlyMemory<byte>, ReadOnlyMemory<byte>> _textsByPlace = new(ElementList.ByContent);
     private readonly Dictionary<ReadOnlyMemory<byte>, ElementFinder> _finders = [];
 
-    /// <summary>True if the edit has sent the whole array that it expects at the cursor.</summary>
-    public bool ExpectArrayHere => _expectedArrays.Contains(_cursor.Path.ToArray());
+    /// <summary>True if a guard that decides has the whole array at the cursor. A local one may be missing in a retry.</summary>
+    public bool ExpectArrayHere => stager.Decides && _expectedArrays.Contains(_cursor.Path.ToArray());
 
     public async Sliced<OperationError?> Check(EditDocument edit)
     {

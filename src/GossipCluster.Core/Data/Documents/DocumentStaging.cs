@@ -161,7 +161,6 @@ internal sealed class DocumentStaging(OperationStager stager)
     private Sliced<OperationError?> AddTo(MemberVersion? found, DocumentStep? step)
     {
         if (step is null or Remove) return null;
-        if (step is Append append) return _writer.Append(append, found);
         return Texts.Change(step, new EditedText(new MemberNode { Winner = found }), owners: []);
     }
 }

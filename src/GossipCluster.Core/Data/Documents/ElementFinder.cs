@@ -61,16 +61,19 @@ internal sealed class ElementFinder(List<ReadOnlyMemory<byte>> elements, ReadBud
         if (!DocumentText.IsObject(wanted.Span))
         {
             _byValue ??= IndexBy(element => element);
-            return [.. WithinBudget(_byValue[HashOf(wanted)]).Where(index => DocumentText.AreEqual(elements[index], wanted))];
+            return [.. WithinBudget(_byValue[HashOf(wanted)]).Where(index => Equal(elements[index], wanted))];
         }
 
         var members = DocumentText.PartsOf(wanted);
         var candidates = members.Select(member => IndexOf(member.Name)[HashOf(member.Text)]).MinBy(indexes => indexes.Count()) ?? all;
         return [.. WithinBudget(candidates).Where(index => HasMembers(elements[index]))];
 
-        bool HasMembers(ReadOnlyMemory<byte> element) => DocumentText.IsObject(element.Span)
-            && members.TrueForAll(member => DocumentText.AreEqual(DocumentText.PartOf(element, member.Name.Span), member.Text));
+        bool HasMembers(ReadOnlyMemory<byte> element) => DocumentText.IsObject(element.Span) && members.TrueForAll(member =>
+            budget.TrySpend(element.Length) && Equal(DocumentText.PartOf(element, member.Name.Span), member.Text));
     }
+
+    private bool Equal(ReadOnlyMemory<byte> found, ReadOnlyMemory<byte> wanted) =>
+        budget.TrySpend(wanted.Length) && DocumentText.AreEqual(found, wanted);
 
     private ILookup<ulong, int> IndexOf(ReadOnlyMemory<byte> name)
     {

@@ -43,26 +43,31 @@ internal sealed class Orphans : ISweeper
     }
 
     /// <summary>While a marker may still arrive, no orphan is swept, so that none leaves its object incomplete.</summary>
+    /// <remarks>An edit of a text waits only for itself. A busy array may have a new orphan in every round.</remarks>
     public async Sliced<Leftovers> Find(ItemTree tree, ReplicaTable table, SettledItems settled, Slicer slicer)
     {
         var rules = DocumentRules.In(settled.Features);
         var parents = new Parents(tree, rules);
         var parts = new HeldParts(tree);
         List<(int Slot, long Counter)> dots = [];
-        var mustWait = false;
+        var lacksMarker = false;
+        var lacksText = false;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
             {
-                if (parents.Keep(item.PathMemory) && parts.Keep(item.PathMemory)) continue;
-                dots.Add((item.Slot, item.Counter));
-                mustWait |= !rules.MaySweep(settled.CompleteSince.Contains(table[item.Slot], item.Counter));
+                var hasObject = parents.Keep(item.PathMemory);
+                if (hasObject && parts.Keep(item.PathMemory)) continue;
+
+                if (rules.MaySweep(settled.CompleteSince.Contains(table[item.Slot], item.Counter))) dots.Add((item.Slot, item.Counter));
+                else if (hasObject) lacksText = true;
+                else lacksMarker = true;
             }
 
             await slicer.Visit(slice.ByteCount);
         }
 
-        return new Leftovers(dots, mustWait);
+        return new Leftovers(lacksMarker ? [] : dots, lacksMarker || lacksText);
     }
 
     private static bool LacksParent(ItemTree tree, ReadOnlySpan<byte> path, ref ReadOnlySpan<byte> known)

@@ -38,6 +38,9 @@ internal sealed class TextStaging(OperationStager stager)
             case Increment increment:
                 _writer.AddOwnerItem(owners);
                 return await new NumberStaging(stager).Increment(increment, value);
+            case Append append when value.Node is not { HasParts: true }:
+                _writer.AddOwnerItem(owners);
+                return _writer.Append(append, found);
             case Append append:
                 return await Change(new OnElements([]) { Appended = append.Elements }, value, owners);
             case OnElements elements when found is null or { IsArray: true }:
@@ -76,6 +79,8 @@ internal sealed class TextStaging(OperationStager stager)
 
     private async Sliced<OperationError?> ChangeMembers(IReadOnlyList<MemberStep> steps, EditedText value, IReadOnlyList<Creation> owners)
     {
+        if (!Budget.TrySpend(value.Base!.Value.Text.Length)) return DocumentErrors.ReadsTooMuch;
+
         using var start = _cursor.Here;
         if (value.PartWithMembers is { } part)
         {

@@ -15,7 +15,5 @@ internal interface ISweeper
     Sliced<Leftovers> Find(ItemTree tree, ReplicaTable table, SettledItems settled, Slicer slicer);
 }
 
-/// <summary>The leftovers of one key.</summary>
-/// <param name="Dots">Their dots.</param>
-/// <param name="MustWait">True if what one of them belongs to may still arrive. Then none is swept.</param>
-internal readonly record struct Leftovers(List<(int Slot, long Counter)> Dots, bool MustWait);
+/// <summary>The leftovers of a key that can be swept now, and whether it has others.</summary>
+internal readonly record struct Leftovers(List<(int Slot, long Counter)> Dots, bool OthersWait);

@@ -112,8 +112,8 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         if (TypeDefinition.Of(tree.Type).Sweeper is { } sweeper)
         {
             var leftovers = await sweeper.Find(tree, table, this, slicer);
-            var sweeps = leftovers is { MustWait: false, Dots.Count: > 0 } && isUndamaged is not null && await isUndamaged();
-            isOpen |= leftovers.Dots.Count > 0 && !sweeps;
+            var sweeps = leftovers.Dots.Count > 0 && isUndamaged is not null && await isUndamaged();
+            isOpen |= leftovers.OthersWait || (leftovers.Dots.Count > 0 && !sweeps);
             if (sweeps)
             {
                 left ??= new DotBitmap();

@@ -82,6 +82,9 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
         // The node is reachable and has not started. It may do so if it is given more time.
         if (reason == RefusalReason.Late && !_isStaging) _tried &= ~node;
         if (reason is RefusalReason.Busy or RefusalReason.MemoryFull && (node & candidates.Primaries) != 0) _primaryIsBusy = true;
+
+        // A busy primary still runs the writes that it has taken, so the next one must not run others beside them.
+        if (reason == RefusalReason.Busy && options.PrefersFirstPrimary) return GiveUp(NoCoordinatorReason.Refused);
         return _forwarded == 0 ? Choose(now) : null;
     }
 

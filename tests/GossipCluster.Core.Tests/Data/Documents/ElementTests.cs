@@ -163,6 +163,63 @@ public sealed class ElementTests
         Assert.InRange(delta.Bytes.Length, 1, 300);
     }
 
+    [Fact]
+    public void A_set_that_is_repeated_without_its_local_guard_adds_its_element_once()
+    {
+        _copies.Start("{'l':[1]}");
+        var id = _copies.NewId();
+        var set = Edit("/l", Set("[1,2]"));
+
+        _copies.Write(_copies.A, set with { IsLocal = true, Expect = [Expecting("/l", "[1]")] }, id);
+        _copies.Write(_copies.B, set, id);
+
+        Assert.Equal("[1,2]", SettledList());
+    }
+
+    [Fact]
+    public void A_guarded_assignment_of_an_element_does_not_mix_with_a_set() =>
+        Assert.Equal("[50,60]", Merge("[10,20]", [GuardedSet("[10,20]", "[10,21]")], [Edit("/l", Set("[50,60]"))]));
+
+    [Fact]
+    public void Elements_can_be_removed_and_appended_again_at_one_moment()
+    {
+        _copies.Start("{'l':[]}");
+        var moment = _copies.Now;
+        Operation[] batch = [Edit("/l", Append("1", "2")), Edit("/l/~=1", Remove), Edit("/l/~=2", Remove), Edit("/l", Append("1", "2"))];
+        foreach (var operation in batch)
+        {
+            _copies.Now = moment;
+            _copies.Write(_copies.A, operation);
+        }
+
+        Assert.Equal("[1,2]", SettledList());
+    }
+
+    [Fact]
+    public void A_new_orphan_does_not_keep_an_old_one()
+    {
+        _copies.Start("{'l':[1,2]}");
+        _copies.Write(_copies.A, Edit("/l", Set("[]")));
+        Deliver(_copies.A, _copies.Write(_copies.B, Edit("/l/~=1", Set("3"))));
+        _copies.A.Settled.CompleteSince = _copies.A.Clock;
+        Deliver(_copies.A, _copies.Write(_copies.B, Edit("/l/~=2", Set("4"))));
+        var before = _copies.A.ItemCount(Order);
+
+        Sweep(_copies.A);
+
+        Assert.Equal(before - 1, _copies.A.ItemCount(Order));
+    }
+
+    [Fact]
+    public void A_match_that_reads_too_much_is_refused()
+    {
+        var copies = new DocumentCopies(limits: new OperationLimits { KeyBytesMax = 20_000, OperationBytesMax = 20_000 });
+        copies.Start($"{{'l':[{string.Join(',', Enumerable.Repeat("{'a':1}", 100))}]}}");
+        var match = $"{{{string.Join(',', Enumerable.Repeat("'a':1", 100))}}}";
+
+        Assert.Equal(OperationProblem.TooLarge, copies.Try(copies.A, Edit($"/l/~={match}", Remove)).Error?.Problem);
+    }
+
     private static Operation.Conditional GuardedSet(string before, string after) =>
         new(Edit("/l", Set(after)) with { Expect = [Expecting("/l", before)] });
 
