@@ -27,6 +27,7 @@ public sealed class KernelTests
         "Shards.Queries", "Shards.Limits", "Shards.Atomic", "Shards.Purging", "Shards.Profiling", "Shards.Operations", "Shards",
     ];
 
+    [Slow]
     [Fact(DisplayName = "Each folder of Core uses only those before it, and the catalog")]
     public void Folders_are_in_order()
     {

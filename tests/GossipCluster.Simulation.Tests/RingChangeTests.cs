@@ -5,6 +5,7 @@ namespace GossipCluster.Simulation.Tests;
 
 public sealed class RingChangeTests
 {
+    [Slow]
     [Fact]
     public void Reads_include_all_acknowledged_writes_while_the_ring_changes_and_nodes_are_slow()
     {

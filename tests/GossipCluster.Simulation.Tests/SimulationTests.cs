@@ -16,6 +16,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
         SimPlan.Of(seed) with { Expires = true, UsesCovers = true, RetryWindow = TimeSpan.FromMilliseconds(seed % 3 == 0 ? 100 : 1000) },
         trace));
 
+    [Slow]
     [Fact]
     public void Busy_counters_stay_exact_while_they_are_reset_and_folded() => Seeds.Run(
         Seeds.AreLong ? 400 : 100, Promise.OfCounters, (seed, trace) => new Simulation(SimPlan.Of(seed).WithBusyCounters(), trace));

@@ -28,6 +28,7 @@ public sealed class DisseminationActorTests : TestKit
     {
     }
 
+    [Slow]
     [Theory(DisplayName = "An update from any node reaches all others once, by each route")]
     [InlineData(DisseminationRoute.Auto)]
     [InlineData(DisseminationRoute.Direct)]

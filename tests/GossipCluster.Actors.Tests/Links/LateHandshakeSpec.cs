@@ -34,6 +34,7 @@ public sealed class LateHandshakeSpec : IAsyncDisposable
         await EventuallyAsync("both reachable again", () => _a.Reaches("b") && _b.Reaches("a"));
     }
 
+    [Slow]
     [Fact(DisplayName = "After a late handshake without a link, the connection to an address that does not answer is reset")]
     public async Task A_late_handshake_before_there_is_a_link()
     {
@@ -46,6 +47,7 @@ public sealed class LateHandshakeSpec : IAsyncDisposable
         await EventuallyAsync("b answers a again", () => _a.AnswersAsync(_b));
     }
 
+    [Slow]
     [Fact]
     public async Task An_open_link_ends_once_its_process_is_known_to_be_too_old()
     {

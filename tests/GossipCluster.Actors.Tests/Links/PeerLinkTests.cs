@@ -58,6 +58,7 @@ public sealed class PeerLinkTests
         }
     }
 
+    [Slow]
     [Fact]
     public void Messages_of_any_size_arrive_whole_and_in_order_in_each_lane()
     {

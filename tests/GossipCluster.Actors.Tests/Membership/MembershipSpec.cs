@@ -116,6 +116,7 @@ public sealed class MembershipSpec
         await EventuallyAsync("the type", () => n2.Directory.Find("carts") is not null);
     }
 
+    [Slow]
     [Fact(DisplayName = "If a node restarts at its old address while another is dead, metadata still converges, whatever Akka.Cluster does")]
     public async Task Nothing_depends_on_the_cluster()
     {
@@ -136,6 +137,7 @@ public sealed class MembershipSpec
         await EventuallyAsync("one table", () => n2.Directory.Table.Equals(n1.Directory.Table));
     }
 
+    [Slow]
     [Fact(DisplayName = "Metadata converges over links without DistributedData, and over DistributedData without links")]
     public async Task Either_route_is_enough()
     {

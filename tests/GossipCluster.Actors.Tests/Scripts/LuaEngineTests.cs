@@ -58,6 +58,7 @@ public sealed class LuaEngineTests
         Assert.Contains("its limit of 100000000 steps", aborted.Message, StringComparison.Ordinal);
     }
 
+    [Slow]
     [Fact]
     public void A_script_takes_the_same_steps_in_every_run()
     {
@@ -84,6 +85,7 @@ public sealed class LuaEngineTests
         Assert.Contains("processor time", aborted.Message, StringComparison.Ordinal);
     }
 
+    [Slow]
     [Theory]
     [InlineData(128, 12, "its limit of 8 MiB of memory.*DOTNET_GCHeapHardLimit")]
     [InlineData(8192, 70, "its limit of 64 MiB of memory")]

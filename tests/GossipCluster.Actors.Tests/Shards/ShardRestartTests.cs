@@ -16,6 +16,7 @@ public sealed class ShardRestartTests : TestKit
     private static readonly ReplicaAddress Address = new(3, 0);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
+    [Slow]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -15,6 +15,7 @@ public sealed class StorageFaultSpec
 {
     private static readonly ReplicaAddress Address = new(3, 7);
 
+    [Slow]
     [Fact]
     public async Task A_database_that_hangs_only_delays_writes()
     {
@@ -48,6 +49,7 @@ public sealed class StorageFaultSpec
         await AssertReadBack(database, storage, shard);
     }
 
+    [Slow]
     [Fact]
     public async Task The_disk_takes_writes_again_before_an_overdue_write_is_confirmed()
     {
@@ -184,6 +186,7 @@ public sealed class StorageFaultSpec
         await AssertReadBack(database, storage, shard);
     }
 
+    [Slow]
     [Theory]
     [InlineData("UPDATE commit_log SET message = zeroblob(length(message)) WHERE sequence_number = 5", "position 5")]
     [InlineData("UPDATE commit_log SET message = substr(message, 1, length(message) / 2) WHERE sequence_number = 5", "position 5")]

@@ -87,6 +87,7 @@ public sealed class NodeStoreTests
         Assert.True(second.WasReset);
     }
 
+    [Slow]
     [Fact]
     public async Task A_snapshot_holds_all_keys_with_the_prefix_and_changes_follow()
     {

@@ -66,6 +66,7 @@ public sealed class DotSetTests
         },
         times: 3_000);
 
+    [Slow]
     [Fact(DisplayName = "A builder changes like a hash set, and a set taken from it never changes afterwards")]
     public void A_set_does_not_change_with_its_builder() => Property.ForAll(
         Gen.Select(Gen.Enum<Change>(), Ranges, Sets).Array[1, 60],

@@ -40,6 +40,7 @@ public sealed class AliasTests
         string[] PageAt(string cursor) => Run($"SCAN {cursor}")[0].Split([' ', ',', '[', ']'], StringSplitOptions.RemoveEmptyEntries);
     }
 
+    [Slow]
     [Fact]
     public void Random_renames_agree_with_a_model_for_commands_listings_and_watchers()
     {

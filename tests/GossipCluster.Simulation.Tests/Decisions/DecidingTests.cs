@@ -25,6 +25,7 @@ public sealed class DecidingTests
         countDefault: 150, [Workload.Kept, Workload.SeesPlainWrites, Promise.Converges],
         (seed, trace) => new DecidingRun(seed, KeyClients.Of, trace: trace));
 
+    [Slow]
     [Fact]
     public void Decisions_and_sales_go_on_beside_one_bad_node() =>
         Seeds.Run(countDefault: 50, [OneBadNodeRun.Decides, OneBadNodeRun.Sells], (seed, trace) => new OneBadNodeRun(seed, trace));

@@ -30,6 +30,7 @@ public sealed class OldVotersTests
         Assert.False(Stories[mutant](new Story(mutant, Story.SixMembers)));
     }
 
+    [Slow]
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

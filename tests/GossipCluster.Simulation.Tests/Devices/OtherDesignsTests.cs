@@ -14,6 +14,7 @@ public sealed class OtherDesignsTests
 
     private Replica Replica => _shop.Cluster.A.ReplicaOf(0);
 
+    [Slow]
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

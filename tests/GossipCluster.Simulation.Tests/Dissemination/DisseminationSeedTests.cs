@@ -6,6 +6,7 @@ namespace GossipCluster.Simulation.Tests.Dissemination;
 /// <summary>Many small networks with all kinds of faults. In the end each message must have reached all live nodes.</summary>
 public sealed class DisseminationSeedTests
 {
+    [Slow]
     [Fact]
     public void Each_message_reaches_all_live_nodes_and_the_overlay_stays_connected()
     {
@@ -21,6 +22,7 @@ public sealed class DisseminationSeedTests
         Assert.True(failures.IsEmpty, string.Join('\n', failures));
     }
 
+    [Slow]
     [Fact]
     public void Two_overlays_join_although_the_first_request_for_a_link_is_lost() => Assert.Null(Run(seed: 14_026_946));
 

@@ -23,6 +23,7 @@ public sealed class DocumentTests
     public void Documents_stay_whole_through_all_faults() =>
         Seeds.Run(Seeds.AreLong ? 500 : 96, Promises, (seed, trace) => new DocumentRun(seed, trace: trace));
 
+    [Slow]
     [Fact]
     public void Guarded_checkouts_never_oversell_through_all_faults() => Seeds.Run(
         Seeds.AreLong ? 150 : 40,

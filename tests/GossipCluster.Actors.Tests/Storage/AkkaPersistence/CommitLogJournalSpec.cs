@@ -39,6 +39,7 @@ public sealed class CommitLogJournalSpec
         Assert.Contains(byPlugin["message"], written.Select(row => row["message"]));
     }
 
+    [Slow]
     [Fact]
     public async Task An_event_that_is_too_large_is_refused_and_the_next_one_is_not()
     {

@@ -8,6 +8,7 @@ public sealed class FreeSpaceTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-test-").FullName;
 
+    [Slow]
     [Fact]
     public void A_step_returns_few_pages_if_many_are_free_and_the_steps_return_all()
     {

@@ -51,6 +51,7 @@ public sealed class PreferenceListTests
             Assert.False(list.IsPrimary(NodeName.Of("stranger"), n));
         });
 
+    [Slow]
     [Fact]
     public void The_order_in_which_members_were_added_does_not_matter() =>
         Gen.Select(Members, Gen.Int[0, 1_000]).Sample((members, seed) =>
@@ -97,6 +98,7 @@ public sealed class PreferenceListTests
             }
         });
 
+    [Slow]
     [Fact]
     public void With_zones_a_new_member_moves_only_members_of_its_own_zone() =>
         Members.Sample(members =>
@@ -110,6 +112,7 @@ public sealed class PreferenceListTests
             }
         });
 
+    [Slow]
     [Fact]
     public void More_weight_moves_partitions_only_to_the_member_that_got_it() =>
         Gen.Select(UnzonedMembers, Gen.Int[RingMember.WeightMin, RingMember.WeightMax]).Sample((members, weight) =>

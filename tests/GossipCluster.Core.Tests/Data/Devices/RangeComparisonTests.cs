@@ -77,6 +77,7 @@ public sealed class RangeComparisonTests
         Assert.Equal(40, documents);
     }
 
+    [Slow]
     [Fact]
     public void A_document_that_is_too_large_comes_without_its_text()
     {
@@ -191,6 +192,7 @@ public sealed class RangeComparisonTests
         Assert.NotNull(TagIndexes.Of(_bucket.Replica.Durable).FindMismatch());
     }
 
+    [Slow]
     [Fact]
     public void The_copy_equals_the_bucket_after_random_uploads_of_which_some_are_lost()
     {

@@ -135,6 +135,7 @@ public sealed class UploadTests
         Assert.Equal("{'n':500}", _bucket.TextOf("tea"));
     }
 
+    [Slow]
     [Fact]
     public void What_guards_and_refused_changes_read_counts_as_work()
     {

@@ -54,6 +54,7 @@ public sealed class ReplicaIndexTests
         Assert.Equal(1, index.Entries.Count);
     }
 
+    [Slow]
     [Fact]
     public void A_member_with_many_increments_has_one_entry_at_its_sum()
     {

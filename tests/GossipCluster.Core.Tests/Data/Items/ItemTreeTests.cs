@@ -37,6 +37,7 @@ public sealed class ItemTreeTests
         },
         times: 150);
 
+    [Slow]
     [Fact]
     public void The_difference_of_two_versions_has_exactly_the_paths_that_changed()
     {

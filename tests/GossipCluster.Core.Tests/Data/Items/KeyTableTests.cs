@@ -87,6 +87,7 @@ public sealed class KeyTableTests
         Assert.Null(table.Expiring.First());
     }, times: 10);
 
+    [Slow]
     [Fact]
     public void Quiet_keys_of_one_kind_take_less_than_their_own_bytes_and_leave_the_queue_of_expiring_keys()
     {
@@ -154,6 +155,7 @@ public sealed class KeyTableTests
         Assert.Empty(Enumerable.Range(0, 3_000).Select(Named).Except(seen));
     }, times: 10);
 
+    [Slow]
     [Theory]
     [InlineData(100)]
     [InlineData(30_000)]

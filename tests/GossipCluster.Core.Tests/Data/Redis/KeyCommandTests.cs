@@ -56,6 +56,7 @@ public sealed class KeyCommandTests
     public void A_fallback_takes_blind_writes_but_neither_removes_nor_reports_a_missing_key() =>
         Assert.Equal("TRYAGAIN; 1; TRYAGAIN; TRYAGAIN", New(0).Run("SCARD; SADD a; SREM a; DEL", isPrimary: false));
 
+    [Slow]
     [Fact]
     public void A_transaction_that_cannot_run_as_a_whole_changes_nothing()
     {

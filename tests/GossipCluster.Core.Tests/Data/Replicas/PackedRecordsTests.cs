@@ -10,6 +10,7 @@ public sealed class PackedRecordsTests
     // One block with the record 01 01 AB, which Brotli has stored as it is.
     private const string Golden = "01" + "FF08" + "03" + "0B01800101AB03";
 
+    [Slow]
     [Fact]
     public void Many_similar_records_take_a_fraction_of_their_bytes_and_keep_their_order()
     {

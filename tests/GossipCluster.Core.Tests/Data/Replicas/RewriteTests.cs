@@ -12,6 +12,7 @@ public sealed class RewriteTests
 {
     private const int KeyCount = 5_000;
 
+    [Slow]
     [Fact]
     public void The_end_of_a_transfer_is_prepared_in_slices_and_shows_nothing_before_it_is_durable()
     {
@@ -65,6 +66,7 @@ public sealed class RewriteTests
         Assert.True(replica.Cleanup.HasEnded);
     }
 
+    [Slow]
     [Fact]
     public void A_snapshot_has_the_state_of_its_start_although_keys_are_changed_added_and_deleted()
     {

@@ -48,6 +48,7 @@ public sealed class IdBoundTests
         Assert.False(Increment(replica, DataType.Map, id: 102, field: "o").IsIdDropped);
     }
 
+    [Slow]
     [Fact]
     public void Ids_do_not_make_a_map_too_large_for_writes()
     {

@@ -166,6 +166,7 @@ public sealed class AuditorTests
         TestReplicas.AssertAuditIsTrue(restarted);
     }
 
+    [Slow]
     [Fact]
     public void During_writes_the_states_of_one_moment_are_compared_and_no_write_is_lost()
     {
@@ -283,6 +284,7 @@ public sealed class AuditorTests
         Assert.InRange(world.MessageBytes, 1, 6_000);
     }
 
+    [Slow]
     [Fact]
     public void A_leaf_with_more_keys_than_fit_into_a_message_is_compared_in_parts()
     {

@@ -45,6 +45,7 @@ public sealed class RepairTests
             peer => Assert.InRange(peer.SinceSync!.Value, TimeSpan.Zero, TimeSpan.FromMinutes(3)));
     }
 
+    [Slow]
     [Fact]
     public void Repairs_keep_to_their_rate_limit_and_start_with_bucket_types_of_a_higher_priority()
     {
@@ -64,6 +65,7 @@ public sealed class RepairTests
         Assert.Equal(600, behind.ReplicaOf(0).KeyCount);
     }
 
+    [Slow]
     [Fact]
     public void A_full_transfer_to_an_empty_disk_keeps_to_the_rate_limit_and_shows_its_progress()
     {
@@ -103,6 +105,7 @@ public sealed class RepairTests
         Assert.Equal(599, behind.ReplicaOf(0).Keys.Count());
     }
 
+    [Slow]
     [Fact]
     public void After_a_client_has_waited_repairs_keep_to_their_rate_limit_and_owe_nothing()
     {

@@ -126,6 +126,7 @@ public sealed class AuditsTests
         Assert.Equal(KernelRule.ItemsAsWritten, Assert.Single(second.SelectMany(replica => replica.Violations)).Rule);
     }
 
+    [Slow]
     [Theory]
     [InlineData(4)]
     [InlineData(64)]

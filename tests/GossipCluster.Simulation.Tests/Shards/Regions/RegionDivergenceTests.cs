@@ -7,6 +7,7 @@ public sealed class RegionDivergenceTests
     private readonly RegionScenario _world = new();
     private int _written;
 
+    [Slow]
     [Fact]
     public void A_cut_counts_each_change_once_until_the_other_region_has_it()
     {
