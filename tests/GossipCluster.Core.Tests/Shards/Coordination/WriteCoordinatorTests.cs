@@ -84,6 +84,16 @@ public sealed class WriteCoordinatorTests
     }
 
     [Fact]
+    public void A_write_that_takes_turns_goes_to_the_first_reachable_primary_and_does_not_pass_a_busy_one()
+    {
+        Assert.Equal("stage", new WriteRun(self: 'b', down: "a", takesTurns: true).Start());
+
+        var write = new WriteRun(self: 'b', takesTurns: true);
+        Assert.Equal("forward a", write.Start());
+        Assert.Equal("no coordinator Refused Busy", write.Refused('a', RefusalReason.Busy));
+    }
+
+    [Fact]
     public void A_forwarded_write_is_never_forwarded_again()
     {
         Assert.Equal("stage", new WriteRun(self: 'b', forwarded: true).Start());

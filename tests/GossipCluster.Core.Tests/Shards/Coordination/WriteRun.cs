@@ -23,7 +23,8 @@ internal sealed class WriteRun
         bool needsState = false,
         bool repeatable = false,
         bool forwarded = false,
-        double timeout = 1_000)
+        double timeout = 1_000,
+        bool takesTurns = false)
     {
         var unreachable = down.Select(Node).ToHashSet();
         var candidates = Candidates.Of(Node(self), [.. list.Select(Node)], n, unreachable);
@@ -32,6 +33,7 @@ internal sealed class WriteRun
             HedgeDelay = TimeSpan.FromMilliseconds(50),
             RequestTimeout = TimeSpan.FromMilliseconds(timeout),
             NeedsState = needsState,
+            PrefersFirstPrimary = takesTurns,
             Repeatable = repeatable,
             Forwarded = forwarded,
         });
