@@ -62,7 +62,9 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
     /// <summary>Notes all instances now, before a callback changes them.</summary>
     public void Freeze()
     {
-        if (instance is null) return;
+        // Only objects and arrays have instances.
+        if (instance is null || !json.Text()[1..].ContainsAny("{["u8)) return;
+
         foreach (var part in Parts) part.Freeze();
     }
 
