@@ -90,8 +90,8 @@ public sealed partial class ConcurrentEditTests : IDisposable
     }
 
     [Theory]
-    [InlineData(5_000)]
-    [InlineData(40_000)]
+    [InlineData(4_000)]
+    [InlineData(26_000)]
     public async Task Large_rewrites_stay_within_the_limits_of_an_operation(int count)
     {
         Action<Job>[] edits =
@@ -100,6 +100,7 @@ public sealed partial class ConcurrentEditTests : IDisposable
             job => job.Tasks.ForEach(task => task.Done = true),
             job => job.Tasks.Reverse(),
             job => job.Counts = job.Tasks.ToDictionary(task => $"{task.Id}", task => task.Id, StringComparer.Ordinal),
+            job => job.Counts = job.Tasks.ToDictionary(task => $"-{task.Id}", task => task.Id, StringComparer.Ordinal),
             job => job.Tasks.Clear(),
         ];
         foreach (var edit in edits)

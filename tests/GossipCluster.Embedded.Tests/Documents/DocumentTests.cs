@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Node;
 
@@ -39,7 +40,7 @@ public sealed class DocumentTests : IDisposable
             order.Lines = [order.Lines[1] with { Quantity = 5 }];
         }, cancel: Cancel);
 
-        Assert.Equal("""{"address":{"city":"Ulm","x":1,"zip":"1"},"lines":[{"item":"b","quantity":5,"x":3}],"x":4}""", await TextAsync());
+        await AssertWithDefaultsAsync("""{"address":{"city":"Ulm","x":1,"zip":"1"},"lines":[{"item":"b","quantity":5,"x":3}],"x":4}""");
     }
 
     [Fact]
@@ -50,21 +51,22 @@ public sealed class DocumentTests : IDisposable
 
         await racing.EditAsync<Order>("b", "k", order => order.Address = order.Address with { Zip = "1" }, cancel: Cancel);
 
-        Assert.Equal("""{"address":{"city":"Ulm","zip":"1"}}""", await TextAsync());
+        await AssertWithDefaultsAsync("""{"address":{"city":"Ulm","zip":"1"}}""");
     }
 
     [Theory]
-    [InlineData(EditMode.Merge, "b c")]
-    [InlineData(EditMode.IfUnchanged, "b c")]
-    [InlineData(EditMode.LaterWins, "b")]
-    public async Task A_removal_from_an_array_keeps_a_concurrent_append_unless_the_later_wins(EditMode mode, string expected)
+    [InlineData(EditMode.Merge)]
+    [InlineData(EditMode.Available)]
+    [InlineData(EditMode.IfUnchanged)]
+    [InlineData(EditMode.LaterWins)]
+    public async Task A_removal_from_an_array_keeps_a_concurrent_append(EditMode mode)
     {
         await PutAsync("""{"tags":["a","b"]}""");
         var racing = RacingWith(() => Documents.AppendAsync("b", "k", (Order order) => order.Tags, "c", cancel: Cancel));
 
         await racing.EditAsync<Order>("b", "k", order => order.Tags.Remove("a"), new() { Mode = mode }, Cancel);
 
-        Assert.Equal(expected, string.Join(' ', (await ReadAsync()).Tags));
+        Assert.Equal("b c", string.Join(' ', (await ReadAsync()).Tags));
     }
 
     [Theory]
@@ -79,7 +81,8 @@ public sealed class DocumentTests : IDisposable
             racing.EditAsync<Order>("b", "k", order => order.Tags.Clear(), new() { Mode = mode, AttemptsMax = 1 }, Cancel));
 
         Assert.Equal(conflicts, failed is GossipClusterException { IsConditionFailed: true });
-        Assert.Equal(conflicts ? """{"tags":["a"],"views":1}""" : """{"tags":[],"views":1}""", await TextAsync());
+        if (conflicts) Assert.Equal("""{"tags":["a"],"views":1}""", await TextAsync());
+        else await AssertWithDefaultsAsync("""{"tags":[],"views":1}""");
     }
 
     [Theory]
@@ -108,7 +111,7 @@ public sealed class DocumentTests : IDisposable
 
         Assert.True(failed.IsConditionFailed);
         await ClaimAsync((await Documents.ReadAsync("b", "k", cancel: Cancel)).ETag);
-        Assert.Equal("""{"customer":"ann"}""", await TextAsync());
+        await AssertWithDefaultsAsync("""{"customer":"ann"}""");
 
         Task ClaimAsync(string? tag) =>
             Documents.EditAsync<Order>("b", "k", order => order.Customer = "ann", new() { Write = new() { IfMatch = tag } }, Cancel);
@@ -213,6 +216,16 @@ public sealed class DocumentTests : IDisposable
 
     private DocumentType RacingWith(Func<Task> other) =>
         ((IGossipCluster)new InterruptedStore(_node.Client, other)).Documents.With(OrderJson.Default);
+
+    /// <summary>The document has exactly these members, and the defaults of all others.</summary>
+    private async Task AssertWithDefaultsAsync(string members)
+    {
+        var expected = JsonNode.Parse(
+            """{"address":{"city":"Berlin","zip":null},"lines":[],"placed":"0001-01-01T00:00:00+00:00","tags":[],"total":0,"views":0}""")!;
+        foreach (var (name, value) in JsonNode.Parse(members)!.AsObject()) expected[name] = value?.DeepClone();
+        var stored = await TextAsync();
+        Assert.True(JsonNode.DeepEquals(expected, JsonNode.Parse(stored)), stored);
+    }
 
     private Task PutAsync(string json) => Documents.PutAsync("b", "k", JsonElement.Parse(json), cancel: Cancel);
 

@@ -32,7 +32,7 @@ internal enum CheckKind
 internal sealed record Check(Place Place, CheckKind Kind, bool IsForDevices)
 {
     /// <summary>More checks are replaced by one of the whole document, to keep an operation within its limits.</summary>
-    public const int CountMax = 10_000;
+    public const int CountMax = 5_000;
 
     /// <summary>Leaves out the checks that another one includes.</summary>
     public static List<Check> Outermost(IEnumerable<Check> checks)

@@ -18,6 +18,9 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     // A node stores a replacement or an array in at most 4 MiB.
     private const int WholeBytesMax = 3 << 20;
 
+    // A node takes 100,000 names in an operation. Each step repeats those above it, so a huge dictionary needs fewer as a whole.
+    private const int ValueNamesMax = 70_000;
+
     private bool IsOlder => form == StepForm.Older;
 
     /// <summary>The rules of an endpoint may allow only the steps and paths that version 0.5 sends.</summary>
@@ -35,12 +38,20 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     {
         if ((before.IsSum || after.IsSum) && !HasOlderRules && TryIncrement(place, before, after)) return;
 
+        var start = plan.Now;
         var isNew = before.IsNothing && place.Value.IsMissing();
         var isAlike = before.Kind == after.Kind && place.CanHave(after.Kind);
         if (after.Kind == JsonValueKind.Object && isNew) AddObject(place, after);
         else if (after.Kind == JsonValueKind.Object && isAlike) CompareObjects(place, before, after);
         else if (after.Kind == JsonValueKind.Array && (isNew || isAlike)) CompareLists(place, before, after);
         else Assign(place, before, after);
+
+        if (IsOlder || plan.Now.Names - start.Names <= ValueNamesMax) return;
+
+        var decides = plan.Checks.Skip(start.Checks).Any(check => check.Kind == CheckKind.Deciding);
+        plan.GoBackTo(start);
+        plan.Check(place, decides ? CheckKind.Deciding : CheckKind.Value, isForDevices: true);
+        WriteWhole(place, before, after);
     }
 
     private void CompareObjects(Place place, Snapshot before, Snapshot after)
@@ -147,8 +158,9 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
             ? place.Stored.ValueKind == JsonValueKind.Array
             : before.Kind == JsonValueKind.Array || after.Kind is JsonValueKind.Array or JsonValueKind.Object;
 
-        // An assigned sum would drop what other devices have added.
-        var isGuarded = (place.IsGuarded || after.IsSum) && !after.IsComputed && !before.IsComputed;
+        // Any other edit can store a default, so a device cannot expect it to be missing. But an assigned sum would drop additions.
+        var readsDefault = place.Value.IsMissing() && !before.IsNothing;
+        var isGuarded = ((place.IsGuarded && !readsDefault) || after.IsSum) && !after.IsComputed && !before.IsComputed;
         plan.Check(place, decides ? CheckKind.Deciding : CheckKind.Value, isForDevices: decides || isGuarded);
         if (isRemoved) plan.Remove(place);
         else WriteWhole(place, before, after);

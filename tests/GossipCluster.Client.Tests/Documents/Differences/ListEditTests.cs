@@ -94,6 +94,10 @@ public sealed class ListEditTests
     }
 
     [Fact]
+    public void A_device_does_not_expect_that_a_default_stays_missing() =>
+        Assert.Equal("set:{/steps/~={id:1}/done:true}", Uploaded("{'steps':[{'id':1}]}", job => job.Steps![0].Done = true));
+
+    [Fact]
     public void The_change_of_one_of_a_thousand_elements_names_only_that_one() => Assert.Equal(
         "set:{/steps/~={id:500}/done:true},expect_hash:{/steps:HASH}",
         Sent(ManySteps(1000), job => job.Steps![500].Done = true));
