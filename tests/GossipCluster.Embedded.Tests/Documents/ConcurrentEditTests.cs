@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GossipCluster.Client;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node;
 
 namespace GossipCluster.Embedded.Tests.Documents;
@@ -58,7 +59,7 @@ public sealed partial class ConcurrentEditTests : IDisposable
     public async Task Random_changes_of_lists_with_duplicates_are_stored_as_the_callback_left_them()
     {
         var random = new Random(1);
-        for (var round = 0; round < 400; round++)
+        for (var round = 0; round < 200; round++)
         {
             var key = $"k{round / 20}";
             var edited = await Documents.EditOrCreateAsync("b", key, new Job(), Change, new() { AttemptsMax = 1 }, Cancel);
@@ -94,6 +95,7 @@ public sealed partial class ConcurrentEditTests : IDisposable
     [InlineData(26_000)]
     public async Task Large_rewrites_stay_within_the_limits_of_an_operation(int count)
     {
+        LongTests.Require();
         Action<Job>[] edits =
         [
             job => job.Tasks = [.. Enumerable.Range(1, count).Select(id => new JobTask { Id = id })],

@@ -1,3 +1,6 @@
+using System.Collections;
+using System.Text.Json;
+
 namespace GossipCluster.Client.Differences;
 
 /// <content>Collections, which become steps on their elements.</content>
@@ -14,14 +17,34 @@ internal sealed partial class Comparison
     private static bool IsAppended(Snapshot before, Snapshot after) => after.Elements.Length > before.Elements.Length
         && before.Elements.Zip(after.Elements).All(pair => pair.First.IsSame(pair.Second));
 
+    private static bool RewritesList(Snapshot before, Snapshot after) => !before.IsSame(after) && before.Kind switch
+    {
+        JsonValueKind.Array => !IsAppended(before, after),
+        JsonValueKind.Object => after.Members.Any(member => RewritesList(before[member.Key], member.Value)),
+        _ => false,
+    };
+
+    /// <summary>False if a longer list may be a constant that only starts like the old one. A copy has the same instances.</summary>
+    private static bool BuildsOn(Snapshot before, Snapshot after)
+    {
+        if (!after.IsAssignedOver(before)) return true;
+
+        var first = FirstOf(before);
+        return first is ValueType || (first is not null && ReferenceEquals(first, FirstOf(after)));
+
+        static object? FirstOf(Snapshot list) => (list.Instance as IEnumerable)?.Cast<object?>().FirstOrDefault();
+    }
+
     private void CompareLists(Place place, Snapshot before, Snapshot after)
     {
         var isOneValue = after.IsWhole || after.IsSingle;
         if (IsAppended(before, after))
         {
             var isTooLong = after.Elements.Length - before.Elements.Length > AppendsMax;
-            if (IsOlder || !(isOneValue || isTooLong))
+            var isFirstVector = before.Elements is [] && after is { Instance: double[] or float[], Elements.Length: > 1 };
+            if (IsOlder || !(isOneValue || isTooLong || isFirstVector))
             {
+                if (!BuildsOn(before, after)) plan.Check(place, CheckKind.Value);
                 AppendTo(place, before, after);
                 return;
             }
@@ -32,7 +55,7 @@ internal sealed partial class Comparison
         }
 
         var start = plan.Now;
-        var hasSteps = HasElementSteps(before) && HasElementSteps(after) && !isOneValue && !before.IsNothing;
+        var hasSteps = HasElementSteps(before) && HasElementSteps(after) && !isOneValue && !after.IsConverted && !before.IsNothing;
         if (hasSteps && TryEditElements(place, before, after)) return;
 
         plan.GoBackTo(start);

@@ -18,6 +18,10 @@ internal sealed partial class Comparison
 
     private static bool HasComputed(Snapshot value) => value.Shape?.HasComputed == true || value.Parts.Any(HasComputed);
 
+    /// <summary>With the version of new documents, an old one would look as if it were migrated.</summary>
+    private static bool IsVersion(string name, Snapshot value) => name.EndsWith("version", StringComparison.OrdinalIgnoreCase)
+        && value.Kind == JsonValueKind.Number && value.Json.GetRawText() != "0";
+
     private void MaintainMember(Place owner, StoredMembers members, string name, Snapshot value, bool storesDefaults)
     {
         if (!Maintains || IsOlder || _maintenanceSteps >= MaintenanceStepsMax) return;
@@ -25,6 +29,7 @@ internal sealed partial class Comparison
         // A stored null would refuse the increments and appends that a missing member takes.
         var (storedName, stored) = members.Find(name);
         if (stored.IsMissing() ? value.IsNothing : stored.IsSame(value.Json)) return;
+        if (members.IsOtherKind) return;
 
         var place = owner.Member(storedName, stored);
         if (value.IsComputed)
@@ -36,7 +41,7 @@ internal sealed partial class Comparison
         {
             MaintainInside(place, value, storesDefaults);
         }
-        else if (storesDefaults && value.Member?.IsConstantDefault(value.Json) == true)
+        else if (storesDefaults && !(owner.IsRoot && IsVersion(name, value)) && value.Member?.IsConstantDefault(value.Json) == true)
         {
             _maintenanceSteps++;
             plan.Default(place, value.Json);

@@ -28,7 +28,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
 
     public void CompareDocuments(Snapshot before, Snapshot after)
     {
-        var root = plan.Root.Value.IsMissing() ? plan.Default(plan.Root, before.Json) : plan.Root;
+        var root = plan.Root.Value.IsMissing() ? StartFrom(plan.Root, before) : plan.Root;
         if (before.IsSame(after)) CompareMembers(root, before, before);
         else CompareObjects(root, before, after);
     }
@@ -58,8 +58,10 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     {
         if (Replacements.IsReplaced(before, after, place.IsRoot))
         {
-            plan.Check(place, CheckKind.Value, isForDevices: true);
-            var needsMembers = HasOlderRules && (place.IsRoot || before["$type"].IsSame(after["$type"]));
+            var isOtherKind = Replacements.IsOtherKind(before, after);
+            var decides = !IsOlder && !isOtherKind && RewritesList(before, after);
+            plan.Check(place, decides ? CheckKind.Deciding : CheckKind.Value, isForDevices: true);
+            var needsMembers = HasOlderRules ? place.IsRoot || before["$type"].IsSame(after["$type"]) : IsOlder && !isOtherKind;
             if (!needsMembers)
             {
                 WriteWhole(place, before, after);
@@ -67,7 +69,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
             }
         }
 
-        if (place.Value.IsMissing()) place = plan.Default(place, before.Json);
+        if (place.Value.IsMissing()) place = StartFrom(place, before);
         var isAssigned = after.IsAssignedOver(before);
         if (isAssigned && after.IsSingle && !place.IsRoot && !place.IsInElement) place = place with { IsGuarded = true };
 
@@ -81,9 +83,12 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
         if (!after[after.Discriminator].IsNothing)
         {
             var kind = stored.PlaceOf(after.Discriminator, place);
-            plan.Check(kind, CheckKind.Value, isForDevices: !kind.Stored.IsMissing());
+            var mergesFirstEdits = plan.Root.Value.IsMissing() && !place.IsGuarded;
+            plan.Check(kind, CheckKind.Value, isForDevices: !kind.Value.IsMissing() && !mergesFirstEdits);
         }
 
+        // Another client may add the same key in another spelling.
+        if (before.KeyComparer is not null && !after.Members.Keys.All(before.Members.ContainsKey)) plan.Check(place, CheckKind.Dictionary);
         if (plan.Now.Overwrites == start.Overwrites) return;
 
         if (isAssigned && after.IsSingle) CheckAssigned(place, stored, before, after);
@@ -96,7 +101,11 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
         var stored = new StoredMembers(place.Value, before);
         foreach (var (name, old) in before.Members)
         {
-            if (!after.Members.ContainsKey(name)) CompareValues(stored.PlaceOf(name, place), old, Snapshot.Missing);
+            if (after.Members.ContainsKey(name)) continue;
+
+            CompareValues(stored.PlaceOf(name, place), old, Snapshot.Missing);
+            foreach (var hidden in stored.HiddenSpellingsOf(name).Where(other => !after.Members.ContainsKey(other)))
+                plan.Remove(place.Member(hidden, value: default));
         }
 
         foreach (var (name, value) in after.Members)
@@ -108,6 +117,16 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
         }
 
         return stored;
+    }
+
+    /// <summary>Only a check of the whole default tells whether its entries are not stored yet, or were removed meanwhile.</summary>
+    private Place StartFrom(Place missing, Snapshot initial)
+    {
+        if (HasEntries(initial)) plan.Check(missing, CheckKind.Value);
+        return plan.Default(missing, initial.Json);
+
+        static bool HasEntries(Snapshot value) =>
+            value.Kind == JsonValueKind.Object && value.Parts.Any(part => !value.IsSingle || HasEntries(part));
     }
 
     private void CheckAssigned(Place place, StoredMembers stored, Snapshot before, Snapshot after)
@@ -122,7 +141,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     /// <summary>Another client may add the same container meanwhile. Members that are left empty must not replace its values.</summary>
     private void AddObject(Place place, Snapshot added)
     {
-        var isContainer = Replacements.IsContainer(added);
+        var isContainer = Replacements.IsContainer(added, place.Name);
         plan.Check(place, CheckKind.Value, isForDevices: !isContainer && !place.IsInNewContainer);
         if (!isContainer && !IsOlder)
         {
@@ -133,7 +152,14 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
         var members = new JsonObject(added.Members
             .Where(member => member.Value is { IsNothing: true } or { Kind: JsonValueKind.Array, Elements: [] })
             .Select(member => KeyValuePair.Create(member.Key, member.Value.Json.ToNode())));
-        var empty = new Snapshot(members.ToElement(), instance: null, declared: null);
+        if (!IsOlder && added.Shape is { IsClass: true } shape)
+        {
+            // What the class starts with must count only once.
+            var constants = shape.Json.ConstantsOf(shape.Contract.Type).Where(constant => constant.Value is not null);
+            foreach (var (name, value) in constants.Where(constant => !added[constant.Key].IsNothing)) members[name] = value!.DeepClone();
+        }
+
+        var empty = new Snapshot(members.ToElement(), instance: null, added.Shape);
         CompareMembers(plan.Default(place, empty.Json) with { IsGuarded = false, IsInNewContainer = true }, empty, added);
     }
 

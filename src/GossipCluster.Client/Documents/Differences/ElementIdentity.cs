@@ -7,12 +7,16 @@ internal static class ElementIdentity
 {
     private const int ShortBytesMax = 128;
 
-    private static readonly HashSet<string> UsualNames = new(["key", "code", "sku", "name"], StringComparer.OrdinalIgnoreCase);
+    private static readonly HashSet<string> UsualNames =
+        new(["key", "code", "sku", "name", "title", "number", "no"], StringComparer.OrdinalIgnoreCase);
+
+    private static readonly HashSet<string> States = new(["status", "state"], StringComparer.OrdinalIgnoreCase);
     private static readonly string EmptyGuid = $"\"{Guid.Empty}\"";
 
     private enum Rank
     {
         Key,
+        First,
         Id,
         UsualName,
         Text,
@@ -50,16 +54,21 @@ internal static class ElementIdentity
     private static IEnumerable<(string Name, Rank Rank)> Ranked(Snapshot element)
     {
         var key = element.Key;
+
+        // Most classes declare first what an object is, and then who has it or what state it is in.
+        var first = element.Shape is null ? null : element.Members.Keys.FirstOrDefault(name => name != element.Discriminator);
         return from member in element.Members
                let rank = key.Contains(member.Key, StringComparer.Ordinal) ? Rank.Key : RankOf(member.Key, member.Value, element)
                where rank == Rank.Key || member.Value is { IsSum: false, IsComputed: false }
-               orderby rank
-               select (member.Key, rank);
+               let best = rank is > Rank.Key and <= Rank.LongText && member.Key == first ? Rank.First : rank
+               orderby best
+               select (member.Key, best);
     }
 
     private static Rank RankOf(string name, Snapshot value, Snapshot element)
     {
-        if (value.IsNothing || name == element.Discriminator) return Rank.Other;
+        if (value.IsNothing || name == element.Discriminator || States.Contains(name)) return Rank.Other;
+        if (value.Member?.IsEnum == true) return Rank.Number;
         if (value.Json.Text().Length > ShortBytesMax) return value.Kind == JsonValueKind.String ? Rank.LongText : Rank.Other;
         if (name.EndsWith("Id", StringComparison.Ordinal) || name.EndsWith("_id", StringComparison.Ordinal)) return Rank.Id;
         if (UsualNames.Contains(name)) return Rank.UsualName;

@@ -81,6 +81,12 @@ internal sealed class ElementPairs
 
     private static bool MayComeFrom(Snapshot old, Snapshot edited) => old.Parts.Any() || old.IsSame(edited);
 
+    /// <summary>True if both start with the same number, and have the same strings apart from optional ones, such as a note.</summary>
+    private static bool HasSameNumber(Snapshot old, Snapshot edited) =>
+        old.Parts.First() is { Kind: JsonValueKind.Number, Member.Name: var name } number && number.IsSame(edited[name])
+        && old.Members.All(member =>
+            member.Value is not { Kind: JsonValueKind.String, Member.IsNullable: false } || member.Value.IsSame(edited[member.Key]));
+
     private bool HasOwnKey(int old)
     {
         if (ElementIdentity.KeyOf(_old[old]) is not { } key) return false;
@@ -117,7 +123,7 @@ internal sealed class ElementPairs
 
         var isAssigned = after.IsAssignedOver(before);
         var hasMeasures = after.Instance is IEnumerable<double> or IEnumerable<float> or IEnumerable<decimal>;
-        IsNewVector = isAssigned && hasMeasures;
+        IsNewVector = isAssigned && (hasMeasures || (after.Instance is Array && _edited[0].Kind == JsonValueKind.Number));
         var hasDuplicates = _old.DistinctBy(element => element.Json, JsonValues.Comparer).Count() < _old.Length;
         if (!hasDuplicates && !hasMeasures && (isAssigned || after.Instance is not Array)) return;
 
@@ -134,7 +140,13 @@ internal sealed class ElementPairs
             var old = _old[index];
             var edited = _edited[index];
             var identity = ElementIdentity.BestOf(old);
-            if (old.Kind != edited.Kind || !old.Parts.Any() || identity != ElementIdentity.BestOf(edited)) continue;
+            if (old.Kind != edited.Kind || !old.Parts.Any()) continue;
+
+            if (identity != ElementIdentity.BestOf(edited))
+            {
+                if (HasSameNumber(old, edited)) Pair(index, index);
+                continue;
+            }
 
             // At the end of a list, a remove and an append look the same.
             var isAlike = index < _edited.Length - 1 || old.Parts.Zip(edited.Parts, MayComeFrom).Contains(value: true);

@@ -85,7 +85,7 @@ internal sealed class ListEdit(EditPlan plan, Place list, ElementOrigins origins
     {
         var name = NameToTake(place);
         var isScalar = origins.Stored[place].ValueKind is not (JsonValueKind.Object or JsonValueKind.Array);
-        var takesAll = (isSet && isScalar) || (name.IsUnique && origins.ReadOf(place).Key.Count > 0);
+        var takesAll = (isSet && isScalar) || (name.IsUnique && ElementIdentity.HasGivenKey(origins.ReadOf(place)));
         return new ElementMatch(name.Match.Pattern, takesAll ? 0 : Math.Max(1, name.Match.Number));
     }
 

@@ -31,6 +31,8 @@ internal sealed class MemberShape
     /// <summary>True if the class writes the member, but never reads it back.</summary>
     public bool IsComputed { get; }
 
+    public bool IsEnum => (Nullable.GetUnderlyingType(_property.PropertyType) ?? _property.PropertyType).IsEnum;
+
     public bool IsNullable => _property.IsGetNullable;
 
     /// <summary>Null if the member has a converter of its own, so that its type says nothing about its JSON.</summary>

@@ -19,6 +19,8 @@ internal readonly record struct Place(string Pointer, JsonElement Value)
 
     public bool IsRoot => Pointer.Length == 0;
 
+    public string Name => EditPointer.Unescape(Pointer[(Pointer.LastIndexOf('/') + 1)..]);
+
     public bool IsInElement => ElementMatch.IsIn(Pointer);
 
     /// <summary>What a guard finds there. Guards run before defaults.</summary>

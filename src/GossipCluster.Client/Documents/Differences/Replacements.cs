@@ -18,10 +18,17 @@ internal static class Replacements
     }
 
     /// <summary>True if a new object holds what several clients add to, as in <c>(order.Notes ??= new()).Lines.Add(line)</c>.</summary>
-    public static bool IsContainer(Snapshot added)
+    /// <remarks>It has no values of its own that could mix, apart from the <paramref name="name"/> under which it is stored.</remarks>
+    public static bool IsContainer(Snapshot added, string name)
     {
-        if (added.IsWhole || !added[added.Discriminator].IsNothing) return false;
-        return !added.IsSingle || added.Parts.Any(part => !part.IsComputed && (part.IsSum || (part.Parts.Any() && IsContainer(part))));
+        if (added.IsWhole || added.IsConverted || !added[added.Discriminator].IsNothing) return false;
+        if (!added.IsSingle) return true;
+
+        var given = added.Parts.Where(part => part.IsSum || !IsNeutral(part)).ToList();
+        return given.Count > 0 && given.TrueForAll(part => part.IsSum || (part.Parts.Any() && IsContainer(part, name)));
+
+        bool IsNeutral(Snapshot part) => part.IsNothing || part.IsComputed || part.Member?.IsConstantDefault(part.Json) == true
+            || (!part.Parts.Any() && (part.Kind is JsonValueKind.Object or JsonValueKind.Array || part.Json.ToString() == name));
     }
 
     private static bool HasOnlyNewValues(Snapshot before, Snapshot after, int countMin)

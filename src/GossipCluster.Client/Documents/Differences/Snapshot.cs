@@ -39,6 +39,18 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
     /// <summary>True for one value of an application's type; false for a collection, and for JSON without a class.</summary>
     public bool IsSingle => Shape?.IsClass == true || instance is not (null or IEnumerable or JsonElement or JsonDocument);
 
+    /// <summary>True for a single value that a converter writes, and for its members.</summary>
+    public bool IsConverted
+    {
+        get => field || (IsSingle && Shape?.IsClass != true);
+        private init;
+    }
+
+    /// <summary>The comparer of a dictionary, if that can take two stored names for one key.</summary>
+    public IEqualityComparer<string>? KeyComparer =>
+        instance is IDictionary && CollectionAccess.OwnComparerOf(instance) is IEqualityComparer<string> own
+        && !ReferenceEquals(own, StringComparer.Ordinal) ? own : null;
+
     /// <summary>True for a collection that has no order and no duplicates.</summary>
     public bool IsSet => instance is not null && SetTypes.GetValue(instance.GetType(), static type => new(IsSetType(type))).Value;
 
@@ -103,7 +115,11 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
         : new Snapshot(value, instance: null, declared: null, known) { IsSum = known.IsSum };
 
     private Snapshot EntryOf(JsonElement value, string name, IDictionaryEnumerator? entries) => HasParts(value)
-        ? new Snapshot(value, entries?.Value ?? (instance as JsonObject)?[name], Shape?.Element) { IsSum = IsSum }
+        ? new Snapshot(value, entries?.Value ?? (instance as JsonObject)?[name], Shape?.Element)
+        {
+            IsSum = IsSum,
+            IsConverted = IsConverted,
+        }
         : new Snapshot(value, instance: null, declared: null) { IsSum = IsSum };
 
     private Snapshot[] ReadElements()

@@ -8,6 +8,7 @@ internal sealed class StoredMembers
     private readonly Snapshot _read;
     private readonly Dictionary<string, JsonElement> _values = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string>? _otherNames;
+    private readonly ILookup<string, string>? _spellings;
 
     /// <param name="stored">The stored object.</param>
     /// <param name="read">What the class has made of it.</param>
@@ -23,11 +24,20 @@ internal sealed class StoredMembers
             _otherNames ??= new(StringComparer.OrdinalIgnoreCase);
             _otherNames[name] = name;
         }
+
+        if (_otherNames is not null && read.KeyComparer is { } comparer) _spellings = _values.Keys.ToLookup(name => name, comparer);
     }
+
+    /// <summary>True if the object was read as another class than the stored one, for example as its base.</summary>
+    public bool IsOtherKind => _values.TryGetValue(_read.Discriminator, out var kind) && !kind.IsSame(_read[_read.Discriminator].Json);
+
+    /// <summary>Of several spellings of one key, a dictionary reads only the value of the last.</summary>
+    public IEnumerable<string> HiddenSpellingsOf(string name) => _spellings?[name].SkipLast(1) ?? [];
 
     /// <summary>The stored name and value of a member. If it is not stored, the value is missing.</summary>
     public (string Name, JsonElement Value) Find(string name)
     {
+        if (_spellings is not null && _read.Members.ContainsKey(name)) name = _spellings[name].LastOrDefault(name);
         if (_values.TryGetValue(name, out var value)) return (name, value);
 
         var isExact = _read.Shape is { IsClass: true, Contract.Options.PropertyNameCaseInsensitive: false };

@@ -41,7 +41,7 @@ public sealed class ComparisonTests
             Steps("{'cart':{'items':['a'],'version':1}}", job => job.Cart = new([.. job.Cart!.Items, "b"], 2)));
         Assert.Equal(
             "append:{/items:[b]}",
-            Sent(Edit<Cart>("{'items':[],'version':1}", cart => cart with { Items = [.. cart.Items, "b"] })));
+            Sent(Edit<Cart>("{'items':['a'],'version':1}", cart => cart with { Items = [.. cart.Items, "b"] })));
         Assert.Equal("set:{/discount/value:90}", Steps(Ten, job => job.Discount = new Fixed(90)));
     }
 
@@ -115,10 +115,55 @@ public sealed class ComparisonTests
     }
 
     [Fact]
+    public void A_first_object_merges_from_its_defaults_unless_it_has_values_of_its_own()
+    {
+        Assert.Equal(
+            "default:{/van:{driver:null,stock:10}},increment:{/van/stock:-1}",
+            Uploaded("{}", job => (job.Van ??= new()).Stock--));
+        Assert.Equal("set:{/van:{driver:ann,stock:10}},expect_missing:[/van]", Uploaded("{}", job => job.Van = new() { Driver = "ann" }));
+    }
+
+    [Fact]
+    public void A_default_with_entries_is_checked_whole_and_a_version_gets_no_default()
+    {
+        Assert.Equal(
+            "default:{/counts:{tea:5}},set:{/counts/tea:6},expect_missing:[/counts],local:true",
+            SentFor("{}", pantry => pantry.Counts["tea"]++));
+    }
+
+    [Fact]
+    public void An_object_that_is_stored_as_another_kind_gets_no_defaults()
+    {
+        Assert.Equal("set:{/version:2},expect_missing:[/version],local:true", SentFor("{'$type':'cellar'}", pantry => pantry.Version = 2));
+    }
+
+    [Fact]
+    public void A_dictionary_that_ignores_case_has_one_entry_for_all_spellings()
+    {
+        Assert.Equal("set:{/counts/a:1},expect:{/counts:{}},local:true", SentFor("{'counts':{}}", pantry => pantry.Counts["a"] = 1));
+        Assert.Equal(
+            "set:{/counts/a:3},expect:{/counts/a:2},local:true",
+            SentFor("{'counts':{'A':1,'a':2}}", pantry => pantry.Counts["A"]++));
+        Assert.Equal(
+            "remove:[/counts/a,/counts/A],expect:{/counts:{A:1,a:2}},local:true",
+            SentFor("{'counts':{'A':1,'a':2}}", pantry => pantry.Counts.Remove("a")));
+    }
+
+    [Fact]
+    public void Taking_an_element_from_a_whole_object_decides()
+    {
+        Assert.Equal(
+            "replace:{/sealed:{items:[],version:1}},expect:{/sealed:{items:[a],version:1}}",
+            Sent("{'sealed':{'items':['a'],'version':1}}", job => job.Sealed = new([], 1)));
+    }
+
+    [Fact]
     public void A_sum_that_is_no_number_is_refused()
     {
         var refused = Assert.Throws<InvalidOperationException>(() => Sent("{}", job => job.Time = TimeSpan.FromHours(1)));
 
         Assert.StartsWith("/time has [Sum]", refused.Message, StringComparison.Ordinal);
     }
+
+    private static string SentFor(string stored, Action<Pantry> edit) => Sent(Edit(stored, ObjectEdit.InPlace(edit)));
 }

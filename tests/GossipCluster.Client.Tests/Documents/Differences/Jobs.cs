@@ -84,6 +84,32 @@ internal static partial class Jobs
         public float[]? Vector { get; set; }
 
         public Dictionary<string, Money>? Prices { get; set; }
+
+        public Van? Van { get; set; }
+
+        public List<Todo>? Todos { get; set; }
+
+        public List<Visit>? Visits { get; set; }
+
+        public int[]? Pixels { get; set; }
+
+        [Whole]
+        public Cart? Sealed { get; set; }
+    }
+
+    internal sealed class Van
+    {
+        public string? Driver { get; set; }
+
+        [Sum]
+        public int Stock { get; set; } = 10;
+    }
+
+    internal sealed class Pantry
+    {
+        public int Version { get; set; } = 1;
+
+        public Dictionary<string, int> Counts { get; set; } = new(StringComparer.OrdinalIgnoreCase) { ["tea"] = 5 };
     }
 
     internal sealed class Step
@@ -101,6 +127,10 @@ internal static partial class Jobs
 
         public bool IsLarge => Net > 100;
     }
+
+    internal sealed record Todo(string Text, int OwnerId);
+
+    internal sealed record Visit(int Floor, string Status, string? Note);
 
     internal sealed record Money(decimal Amount, string Currency);
 
@@ -125,6 +155,7 @@ internal static partial class Jobs
     internal sealed record Percent(int Value) : Discount(Value);
 
     [JsonSerializable(typeof(Job))]
+    [JsonSerializable(typeof(Pantry))]
     [JsonSerializable(typeof(Bill))]
     internal sealed partial class JobsJson : JsonSerializerContext;
 }

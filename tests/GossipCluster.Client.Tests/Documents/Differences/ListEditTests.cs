@@ -103,6 +103,31 @@ public sealed class ListEditTests
         Sent(ManySteps(1000), job => job.Steps![500].Done = true));
 
     [Fact]
+    public void An_owner_or_a_state_or_a_note_does_not_identify_an_element()
+    {
+        Assert.Equal("remove:[/todos/~={text:a}#1]", Steps("{'todos':[{'text':'a','ownerId':7}]}", job => job.Todos!.Clear()));
+        Assert.Equal(
+            "set:{/visits/~={floor:2}/note:leak}",
+            Steps("{'visits':[{'floor':2,'status':'open'}]}", job => job.Visits![0] = new(2, "open", "leak")));
+    }
+
+    [Fact]
+    public void An_id_that_was_left_at_its_default_removes_one_element()
+    {
+        Assert.Equal("remove:[/steps/~={id:0}#1]", Steps("{'steps':[{'id':0}]}", job => job.Steps!.Clear()));
+    }
+
+    [Fact]
+    public void Two_assigned_lists_are_not_joined()
+    {
+        Assert.Equal(
+            "append:{/tags:[admin]},expect:{/tags:[user]},local:true",
+            Sent("{'tags':['user']}", job => job.Tags = ["user", "admin"]));
+        Assert.Equal("set:{/vector:[1,2]}", Steps("{}", job => job.Vector = [1, 2]));
+        Assert.Equal("set:{/pixels:[4,3]}", Steps("{'pixels':[8,6]}", job => job.Pixels = [4, 3]));
+    }
+
+    [Fact]
     [Slow]
     public void A_rewrite_with_too_many_steps_sets_the_list() => Assert.StartsWith(
         "set:{/steps:[{id:39999},{id:39998},", Sent(ManySteps(40_000), job => job.Steps!.Reverse()), StringComparison.Ordinal);
