@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -23,13 +24,14 @@ internal sealed class DocumentJson
     {
         if (JsonSerializer.IsReflectionEnabledByDefault) given.MakeReadOnly(populateMissingResolver: true);
         _stored = new StoredObjects(this);
-        Options = new JsonSerializerOptions(given);
-        _reading = new JsonSerializerOptions(given) { TypeInfoResolver = new ReadingContracts(this) };
+        Options = new JsonSerializerOptions(given) { IncludeFields = true };
+        _reading = new JsonSerializerOptions(Options) { TypeInfoResolver = new ReadingContracts(this) };
         _reading.Converters.Add(new CollectionReader(Options));
         _reading.MakeReadOnly();
         if (given.TypeInfoResolver is null) return;
 
-        Options.TypeInfoResolver = new Hierarchies(given.TypeInfoResolver.WithAddedModifier(WrittenObjects.RefuseUnsetArrays));
+        var resolver = given.IncludeFields ? given.TypeInfoResolver : given.TypeInfoResolver.WithAddedModifier(LeaveOutFields);
+        Options.TypeInfoResolver = new Hierarchies(resolver.WithAddedModifier(WrittenObjects.RefuseUnsetArrays));
         if (given.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles)
         {
             _withReferences = new JsonSerializerOptions(Options);
@@ -40,7 +42,7 @@ internal sealed class DocumentJson
         Options.MakeReadOnly();
     }
 
-    public static DocumentJson Default { get; } = Of(new JsonSerializerOptions(JsonSerializerDefaults.Web));
+    public static DocumentJson Default { get; } = Of(new JsonSerializerOptions(JsonSerializerDefaults.Web) { IncludeFields = true });
 
     /// <summary>They describe and write objects. Reading has its own contracts, so use <see cref="Read(JsonNode?, Type)"/>.</summary>
     public JsonSerializerOptions Options { get; }
@@ -54,9 +56,6 @@ internal sealed class DocumentJson
 
         // Of "Stock" and "stock", one would silently hide the other.
         AllowDuplicateProperties = false,
-
-        // A tuple has nothing else.
-        IncludeFields = true,
     });
 
     /// <summary>A context gets the settings of <see cref="Default"/>, so that it reads what reflection has written.</summary>
@@ -65,6 +64,7 @@ internal sealed class DocumentJson
         {
             PropertyNamingPolicy = given.Options.PropertyNamingPolicy ?? JsonNamingPolicy.CamelCase,
             PropertyNameCaseInsensitive = true,
+            IncludeFields = true,
             NumberHandling = given.Options.NumberHandling | JsonNumberHandling.AllowReadingFromString,
         }));
 
@@ -175,10 +175,22 @@ internal sealed class DocumentJson
         return value.Deserialize(_reading.GetTypeInfo(type));
     }
 
+    /// <summary>For options without fields. A tuple, or another type that has nothing else, still needs them.</summary>
+    private static void LeaveOutFields(JsonTypeInfo contract)
+    {
+        var fields = contract.Properties
+            .Where(member => member.AttributeProvider is FieldInfo one && !one.IsDefined(typeof(JsonIncludeAttribute)))
+            .ToList();
+        if (contract.Type.IsValueType || fields.Count == contract.Properties.Count) return;
+
+        foreach (var member in fields.Where(one => one.AssociatedParameter is null)) contract.Properties.Remove(member);
+    }
+
     private bool NeedsPreparing(Type type) =>
         PreservesReferences ? ContractOf(type).Kind != JsonTypeInfoKind.None : _stored.NeedsPreparing(type);
 
-    private JsonNode? WithReferences(object? value, JsonTypeInfo contract) => _withReferences is null || contract.Kind == JsonTypeInfoKind.None
-        ? null
-        : NodeOf(value, _withReferences.GetTypeInfo(contract.Type));
+    private JsonNode? WithReferences(object? value, JsonTypeInfo contract) =>
+        _withReferences is null || contract.Kind == JsonTypeInfoKind.None
+            ? null
+            : NodeOf(value, _withReferences.GetTypeInfo(contract.Type));
 }

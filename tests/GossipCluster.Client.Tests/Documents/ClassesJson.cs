@@ -9,7 +9,7 @@ namespace GossipCluster.Client.Tests.Documents;
 [JsonSerializable(typeof(Box<IAddressed>)), JsonSerializable(typeof(Box<(Point, Point?)>)), JsonSerializable(typeof(Account))]
 [JsonSerializable(typeof(Invoice)), JsonSerializable(typeof(Wallet)), JsonSerializable(typeof(Assortment))]
 [JsonSerializable(typeof(Ticket)), JsonSerializable(typeof(Folder)), JsonSerializable(typeof(System.Text.Json.JsonElement))]
-[JsonSerializable(typeof(Box<ImmutableArray<int>>))]
+[JsonSerializable(typeof(Box<ImmutableArray<int>>)), JsonSerializable(typeof(Offer)), JsonSerializable(typeof(Debt))]
 internal sealed partial class ClassesJson : JsonSerializerContext;
 
 internal sealed record Box<T>(T Value);
@@ -184,6 +184,37 @@ internal sealed record Ticket(int Size = 5)
     public Letter Reply { get; set; } = new($"desk-{DateTime.Today.Year}");
 
     public bool IsOpen => State == "open";
+}
+
+internal sealed record Debt(int Total, int Paid)
+{
+    public int Open { get; } = Total - Paid;
+
+    public int FirstTotal { get; } = Total;
+
+#pragma warning disable CA1822 // A static member is not stored.
+    public int Version => 2;
+#pragma warning restore CA1822
+}
+
+internal sealed class Offer(int price)
+{
+    public string Password = "secret";
+
+    public int Price { get; set; } = price;
+
+    public int FirstCents { get; } = price * 100;
+
+    public int Budget { get; set; }
+
+    public bool IsOver => Price > Budget;
+
+    [JsonIgnore]
+    public Letter? Letter { get; set; }
+
+    public string? To => Letter?.To;
+
+    public List<IAddressed> Events { get; } = [];
 }
 
 internal sealed class Folder

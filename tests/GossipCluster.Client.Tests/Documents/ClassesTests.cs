@@ -104,6 +104,36 @@ public abstract class ClassesTests(IJsonTypeInfoResolver resolver)
         "'value' of Box", Assert.Throws<InvalidOperationException>(() => Json().Write(new Box<ImmutableArray<int>>(default))).Message);
 
     [Fact]
+    public void A_member_that_remembers_an_argument_is_not_computed_again()
+    {
+        var debt = Back(Json(), new Debt(100, 0) with { Total = 80, Paid = 50 });
+
+        Assert.Equal((30, 100), (debt.Open, debt.FirstTotal));
+        Assert.Equal(500, Back(Json(), new Offer(5) { Price = 4 }).FirstCents);
+    }
+
+    [Theory]
+    [InlineData(typeof(Debt), "open")]
+    [InlineData(typeof(Offer), "isOver")]
+    public void An_edit_corrects_only_what_follows_from_stored_members(Type type, string name) =>
+        Assert.Equal(name, Assert.Single(Json().ClassOf(type).Recomputed).Name);
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void The_options_decide_about_the_fields_of_a_class(bool includes) =>
+        Assert.Equal(includes, Json(options => options.IncludeFields = includes).Write(new Offer(1)).ContainsKey("password"));
+
+    [Fact]
+    public void Elements_that_were_never_readable_do_not_stop_a_read_but_are_not_stored_again()
+    {
+        var offer = Read<Offer>("""{"events":[{}]}""");
+        offer.Events.Add(new Letter("a"));
+
+        Assert.Matches("Offer.Events.*JsonIgnore", Assert.Throws<NotSupportedException>(() => Json().Write(offer)).Message);
+    }
+
+    [Fact]
     public void Structs_and_tuples_come_back()
     {
         var box = new Box<(Point, Point?)>((new Point(1, 2), new Point(3, 4)));

@@ -72,7 +72,10 @@ public sealed partial class TypedChangeTests : IDisposable
             var tag = how == "tagged" ? (await documents.ReadAsync("b", "k", cancel: Cancel)).ETag : null;
 
             await SendAsync();
-            if (id is not null) await SendAsync();
+            var replacesNull = isTransaction && story.Before.Contains("null", StringComparison.Ordinal);
+            if (id is not null && !replacesNull) await SendAsync();
+            if (id is not null && replacesNull)
+                Assert.Matches("has taken effect", (await Assert.ThrowsAsync<GossipClusterException>(SendAsync)).Message);
 
             await AssertStoredAsync(documents, story.After);
 
@@ -85,11 +88,12 @@ public sealed partial class TypedChangeTests : IDisposable
     [Fact]
     public async Task A_guard_that_fails_for_the_class_changes_nothing()
     {
-        await PutAsync(Documents, "{'tags':null}");
+        await PutAsync(Documents, "{'tags':null,'hours':null}");
         Action<DocumentChange<Item>>[] changes =
         [
             change => change.Expect(item => item.Stock, 0).Append(item => item.Tags, "a"),
-            change => change.Increment(item => item.Stock, -11, atLeast: 0),
+            change => change.Increment(item => item.Stock, -11, atLeast: 0).Append(item => item.Tags, "a"),
+            change => change.Increment(item => item.Hours, -1, atLeast: 0),
         ];
 
         foreach (var change in changes)
@@ -98,7 +102,19 @@ public sealed partial class TypedChangeTests : IDisposable
             Assert.True(failed.IsConditionFailed);
         }
 
-        await AssertStoredAsync(Documents, "{'tags':null}");
+        await AssertStoredAsync(Documents, "{'tags':null,'hours':null}");
+    }
+
+    [Fact]
+    public async Task A_failed_transaction_leaves_a_null_alone()
+    {
+        var documents = await AtomicAsync();
+        await PutAsync(documents, "{'hours':null}");
+        var transaction = documents.Transaction("b").Update<Item>("k", change => change.Increment(item => item.Hours)).Require("none", "*");
+
+        Assert.False(await transaction.TryCommitAsync(Guid.CreateVersion7(), Cancel));
+
+        await AssertStoredAsync(documents, "{'hours':null}");
     }
 
     [Fact]

@@ -19,6 +19,7 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
     // What earlier changes of the same transaction have stored, and where they have left a value that only the node knows.
     private readonly Dictionary<string, JsonNode?> _earlier = new(StringComparer.Ordinal);
     private readonly List<string> _changed = [];
+    private bool _replacesNull;
 
     /// <summary>Puts the defaults into the repair too. The steps are then the same before and after they have run.</summary>
     public bool IsRepeatable { get; init; }
@@ -42,9 +43,14 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
         }
 
         // A change that is going to fail leaves the document alone.
-        var repair = AddFixes(steps, mayRepair: failing.TrueForAll(guard => IsChanged(guard.Target)));
+        var isTooLow = FailBounds(steps, writes);
+        var repair = AddFixes(steps, mayRepair: !isTooLow && failing.TrueForAll(guard => IsChanged(guard.Target)));
         Remember(writes);
-        return new FittedChange(repair, steps) { RestsOnValues = restsOnValues || repair is not null };
+        return new FittedChange(repair, steps)
+        {
+            RestsOnValues = restsOnValues || isTooLow || repair is not null,
+            ReplacesNull = _replacesNull,
+        };
     }
 
     private static JsonNode? EmptyOf(JsonTypeInfo contract) => contract.Kind switch
@@ -55,6 +61,9 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
     };
 
     private static bool IsWithin(string pointer, string outer) => $"{pointer}/".StartsWith($"{outer}/", StringComparison.Ordinal);
+
+    private static bool TryParse(JsonNode? value, out decimal number) =>
+        decimal.TryParse(value?.ToString() ?? "0", NumberStyles.Float, CultureInfo.InvariantCulture, out number);
 
     private void AddWrite(DocumentSteps steps, ChangeStep step, bool replaces)
     {
@@ -100,6 +109,19 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
         var differs = !JsonNode.DeepEquals(place.Node, guard.Value);
         steps.Expect(place.Pointer, differs ? place.Node : guard.Value);
         return differs;
+    }
+
+    /// <summary>Returns true if the bound of an increment fails. The steps then fail with a guard, even without their repair.</summary>
+    private bool FailBounds(DocumentSteps steps, List<ChangeStep> writes)
+    {
+        if (!writes.Exists(IsTooLow)) return false;
+
+        var unrepaired = _fixes.Where(fix => fix.Value.Old.Exists).Select(fix => fix.Key).FirstOrDefault();
+        if (unrepaired is not null) steps.ExpectMissing(unrepaired);
+        return true;
+
+        bool IsTooLow(ChangeStep step) => step.AtLeast is { } least && !IsChanged(step.Target)
+            && TryParse(Find(step.Target, isFixing: false).Node, out var number) && number + step.By < least;
     }
 
     private DocumentSteps? AddFixes(DocumentSteps steps, bool mayRepair)
@@ -167,13 +189,18 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
 
         var value = (place.Node as JsonObject)?[StoredReferences.Values]?.DeepClone() ?? read ?? EmptyOf(contract);
         var startsSo = !place.Exists && value is JsonArray { Count: 0 };
-        return value is null or JsonValue || startsSo || JsonNode.DeepEquals(value, place.Node) ? place : Give(place, value, isFixing);
+        if (value is null or JsonValue || startsSo || JsonNode.DeepEquals(value, place.Node)) return place;
+
+        _replacesNull |= read is null && isFixing && !place.IsFixed;
+        return Give(place, value, isFixing);
     }
 
     private void FixNumber(Place place)
     {
         if (place.Node?.GetValueKind() == JsonValueKind.Number || !TryRead(place, out var read)) return;
-        if (!decimal.TryParse(read?.ToString() ?? "0", NumberStyles.Float, CultureInfo.InvariantCulture, out var number)) return;
+        if (!TryParse(read, out var number)) return;
+
+        _replacesNull |= read is null && place.Exists;
 
         // A converter may read only strings.
         var value = JsonNode.Parse(number.ToString(CultureInfo.InvariantCulture));

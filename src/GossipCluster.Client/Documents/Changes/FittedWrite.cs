@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Client.Edits;
 
 namespace GossipCluster.Client;
 
@@ -32,6 +33,16 @@ internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempo
         catch (GossipClusterException failed) when (_unknownOutcome is not null && !failed.MayHaveBeenApplied)
         {
             throw _unknownOutcome.Saying($"An attempt of the write may have been applied. A later one has failed: {failed.Sentence}");
+        }
+        catch (GossipClusterException reused) when (reused.Title == IdReused)
+        {
+            // The first write can have changed how the document is stored, and with it the steps of the same change.
+            throw reused.Saying(
+                "A write with this idempotency key has taken effect, so nothing more was changed. For another write, use a new key.");
+        }
+        catch (GossipClusterException unknown) when (unknown.Title == "bad-pointer" && NamesElement(unknown))
+        {
+            throw unknown.Saying($"{unknown.Sentence} Steps on elements need version 0.6 on all nodes.");
         }
     }
 
@@ -95,6 +106,10 @@ internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempo
         Problem.GuardFailed => !failed.Sentence.Contains(", but must be at least ", StringComparison.Ordinal),
         var title => title is Problem.LocalGuardFailed or Problem.DocumentMismatch or IdReused,
     };
+
+    /// <summary>A node of 0.5 takes a match for a wrong escape.</summary>
+    private static bool NamesElement(GossipClusterException refused) =>
+        ElementMatch.IsIn(refused.Sentence) && refused.Sentence.Contains("is no JSON pointer", StringComparison.Ordinal);
 
     private static bool AreSame(FittedChange one, FittedChange other) =>
         JsonNode.DeepEquals(one.Steps.Json, other.Steps.Json) && JsonNode.DeepEquals(one.Repair?.Json, other.Repair?.Json);

@@ -47,7 +47,7 @@ internal sealed class TypedBatch(
         foreach (var (item, change) in items)
         {
             var fitted = change is null ? null : left.Dequeue();
-            if (fitted?.Repair is { } repair) (RepairsApart(item.Key) ? repairs : batch).Add(With(item, repair));
+            if (fitted?.Repair is { } repair) (RepairsApart(item.Key) && !fitted.ReplacesNull ? repairs : batch).Add(With(item, repair));
 
             // The repair has checked the tag, and changes it.
             batch.Add(With(fitted?.Repair is null ? item : item with { IfMatch = "*" }, fitted?.Steps));

@@ -10,6 +10,9 @@ internal sealed record FittedChange(DocumentSteps? Repair, DocumentSteps Steps)
 {
     /// <summary>True if a concurrent write can make these steps fail, although others would succeed.</summary>
     public bool RestsOnValues { get; init; }
+
+    /// <summary>True if the class would notice the repair, because a null becomes 0 or an empty collection.</summary>
+    public bool ReplacesNull { get; init; }
 }
 
 /// <summary>A finished <see cref="DocumentChange{T}"/>. Its steps on the wire depend on how the document is stored.</summary>

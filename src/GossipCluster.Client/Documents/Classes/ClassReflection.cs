@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 namespace GossipCluster.Client;
 
 /// <summary>What the serializer's contracts do not say about a class. Native AOT can hide any of it.</summary>
+[UnconditionalSuppressMessage("Trimming", "IL2026", Justification = MayBeTrimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = MayBeTrimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = MayBeTrimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = MayBeTrimmed)]
@@ -36,6 +37,20 @@ internal static class ClassReflection
 
     public static bool IsAutomatic(PropertyInfo property) =>
         BackingFieldOf(property) is not null || property.GetMethod?.IsDefined(typeof(CompilerGeneratedAttribute)) == true;
+
+    /// <summary>True if a member can be assigned after its object was created.</summary>
+    public static bool CanChange(ICustomAttributeProvider? member) => member is PropertyInfo { SetMethod: { } setter }
+        ? setter.ReturnParameter.GetRequiredCustomModifiers() is []
+        : member is FieldInfo { IsInitOnly: false };
+
+    /// <summary>True if a getter is known to ignore its object, as in <c>Version => 2</c>.</summary>
+    public static bool IsLiteral(MethodInfo getter)
+    {
+        const byte loadThis = 0x02;
+        const int loadAndReturnBytesMax = 6;
+        if (!IsComplete || getter.GetMethodBody()?.GetILAsByteArray() is not { } code) return false;
+        return code.Length <= loadAndReturnBytesMax ? code[0] != loadThis : !code.Contains(loadThis);
+    }
 
     public static FieldInfo? BackingFieldOf(PropertyInfo property) =>
         property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", Own);

@@ -10,10 +10,6 @@ namespace GossipCluster.Client;
 internal sealed class ClassSamples
 {
     private const int Rounds = 4;
-    private const int ArgumentDepthMax = 3;
-
-    // Arguments are made from these numbers. With 0, they are those that an empty document gives.
-    private static readonly int[] Seeds = [0, 1, 120];
 
     // The 3 of DateTime.Today.Month looks like any constant.
     private static readonly HashSet<string> CalendarParts =
@@ -23,6 +19,8 @@ internal sealed class ClassSamples
     private readonly ConstructorInfo? _constructor;
     private readonly Lazy<object?> _first;
     private readonly Lazy<ILookup<int, object>> _bySeed;
+    private readonly Lazy<ILookup<int, object>> _byVariedArgument;
+    private readonly SampleValues _values;
 
     public ClassSamples(JsonTypeInfo contract, ConstructorInfo? constructor)
     {
@@ -30,10 +28,14 @@ internal sealed class ClassSamples
         _constructor = constructor;
         _first = new Lazy<object?>(Create);
         _bySeed = new Lazy<ILookup<int, object>>(CreateAll);
+        _byVariedArgument = new Lazy<ILookup<int, object>>(CreateVaried);
+        _values = new SampleValues(contract.Options);
     }
 
+    private IEnumerable<object> All => _bySeed.Value.Concat(_byVariedArgument.Value).SelectMany(group => group);
+
     /// <summary>A new object; null if the class cannot be created, or refuses the arguments.</summary>
-    public object? Create() => Seeds.Select(Create).FirstOrDefault(sample => sample is not null);
+    public object? Create() => SampleValues.Seeds.Select(seed => Create(_ => seed)).FirstOrDefault(sample => sample is not null);
 
     /// <summary>What a member of one new object starts as.</summary>
     public bool TryGetInitial(Func<object, object?> member, out object? value)
@@ -48,18 +50,26 @@ internal sealed class ClassSamples
     {
         var samples = _bySeed.Value;
         if (_constructor?.GetParameters() is [] || property.AssociatedParameter is not { IsMemberInitializer: false } parameter)
-            return SteadyTextOf(property, samples.SelectMany(group => group));
+            return SteadyTextOf(property, All);
         if (samples.Contains(0)) return SteadyTextOf(property, samples[0]);
         return parameter.HasDefaultValue ? TextOf(property, () => parameter.DefaultValue) : null;
     }
 
-    /// <summary>True if the constructor computes a member from its arguments, and from nothing else.</summary>
+    /// <summary>True if the constructor computes a member from arguments that cannot change, and from nothing else.</summary>
+    /// <remarks>Otherwise the member remembers how the object began, like an original price. So does a plain copy.</remarks>
     public bool FollowsFromArguments(JsonPropertyInfo property)
     {
         if (_constructor?.GetParameters() is null or [] || ClassReflection.ConstructorsOf(_contract.Type).Skip(1).Any()) return false;
 
-        var texts = _bySeed.Value.Select(group => SteadyTextOf(property, group)).ToHashSet(StringComparer.Ordinal);
-        return texts.Count > 1 && !texts.Contains(null);
+        if (_bySeed.Value.Any(group => SteadyTextOf(property, group) is null) || !Varies(property, All)) return false;
+
+        var arguments = _contract.Properties.Where(one => one.AssociatedParameter is { IsMemberInitializer: false });
+        return !arguments.Any(argument => IsCopyOf(argument) || (ClassReflection.CanChange(argument.AttributeProvider) && Uses(argument)));
+
+        bool IsCopyOf(JsonPropertyInfo argument) => All.All(sample => TextIn(sample, property) == TextIn(sample, argument));
+
+        bool Uses(JsonPropertyInfo argument) =>
+            Varies(property, _byVariedArgument.Value[argument.AssociatedParameter!.Position].Concat(_bySeed.Value[SampleValues.UsualSeed]));
     }
 
     /// <summary>True if the same arguments give the same value of a member.</summary>
@@ -68,8 +78,18 @@ internal sealed class ClassSamples
     /// <summary>True if a getter gives several values for objects that <paramref name="read"/> makes from different JSON.</summary>
     public bool FollowsFromStored(JsonPropertyInfo property, Func<JsonNode?, object?> read)
     {
-        var samples = Seeds.Select(seed => OrNull(() => read(JsonOf(_contract.Type, seed, depth: 0)))).OfType<object>();
-        return samples.Select(sample => TextOf(property, () => property.Get!(sample))).Distinct(StringComparer.Ordinal).Skip(1).Any();
+        var together = SampleValues.Seeds.Select(seed => OrNull(() => read(_values.JsonOf(_contract.Type, seed))));
+        var alone = _contract.Properties.SelectMany(one => SampleValues.OtherSeedsOf(one.PropertyType), With);
+        return Varies(property, together.Concat(alone).OfType<object>());
+
+        object? With(JsonPropertyInfo varied, int seed) => OrNull(() =>
+        {
+            var stored = _values.JsonOf(_contract.Type, SampleValues.UsualSeed)!;
+            stored[varied.Name] = varied.CustomConverter is null
+                ? _values.JsonOf(varied.PropertyType, seed)
+                : DocumentJson.NodeOf(ValueOf(varied.PropertyType, seed), PropertyContract.Of(varied, _contract));
+            return read(stored);
+        });
     }
 
     /// <summary>Runs code of the application on values that it may not expect.</summary>
@@ -101,60 +121,52 @@ internal sealed class ClassSamples
     private static bool IsTimestamp(double number, DateTimeOffset now) =>
         new[] { now.ToUnixTimeSeconds(), now.ToUnixTimeMilliseconds(), now.Ticks }.Any(time => Math.Abs((number / time) - 1) < 0.05);
 
-    private static object? ScalarOf(Type type, int seed)
-    {
-        var time = DateTime.MinValue.AddYears(seed);
-        object[] known = [time, new DateTimeOffset(time, TimeSpan.Zero), DateOnly.FromDateTime(time), TimeSpan.FromDays(seed)];
-        if (type.IsEnum) return Enum.ToObject(type, Math.Min(seed, 1));
-        return Array.Find(known, type.IsInstanceOfType)
-            ?? (typeof(IConvertible).IsAssignableFrom(type) ? Convert.ChangeType(seed, type, CultureInfo.InvariantCulture) : null)
-            ?? ClassReflection.DefaultOf(type);
-    }
-
     private string? SteadyTextOf(JsonPropertyInfo property, IEnumerable<object> samples)
     {
-        var texts = samples.Select(sample => TextOf(property, () => property.Get!(sample))).Distinct(StringComparer.Ordinal).ToList();
+        var texts = samples.Select(sample => TextIn(sample, property)).Distinct(StringComparer.Ordinal).ToList();
         if (texts is not [{ } text] || MayVary(JsonNode.Parse(text), DateTimeOffset.Now)) return null;
 
         var isCalendar = property.PropertyType == typeof(DayOfWeek) || CalendarParts.Contains(property.Name);
         return isCalendar && property.AssociatedParameter is null && text is not ("null" or "0") ? null : text;
     }
 
+    private bool Varies(JsonPropertyInfo property, IEnumerable<object> samples) =>
+        samples.Select(sample => TextIn(sample, property)).Distinct(StringComparer.Ordinal).Skip(1).Any();
+
+    private string? TextIn(object sample, JsonPropertyInfo property) => TextOf(property, () => property.Get!(sample));
+
     private string? TextOf(JsonPropertyInfo property, Func<object?> value) =>
         OrNull(() => JsonSerializer.Serialize(value(), PropertyContract.Of(property, _contract)));
 
-    private ILookup<int, object> CreateAll() => Enumerable.Repeat(Seeds, Rounds)
+    private ILookup<int, object> CreateAll() => Enumerable.Repeat(SampleValues.Seeds, Rounds)
         .SelectMany(seeds => seeds)
-        .Select(seed => (Seed: seed, Sample: Create(seed)))
+        .Select(seed => (Seed: seed, Sample: Create(_ => seed)))
         .Where(one => one.Sample is not null)
         .ToLookup(one => one.Seed, one => one.Sample!);
 
-    private object? Create(int seed) => OrNull(() =>
+    private ILookup<int, object> CreateVaried()
+    {
+        var samples =
+            from varied in _constructor?.GetParameters() ?? []
+            from seed in SampleValues.OtherSeedsOf(varied.ParameterType)
+            select (varied.Position, Sample: Create(position => position == varied.Position ? seed : SampleValues.UsualSeed));
+        return samples.Where(one => one.Sample is not null).ToLookup(one => one.Position, one => one.Sample!);
+    }
+
+    private object? Create(Func<int, int> seedAt) => OrNull(() =>
     {
         var sample = _contract.CreateObject?.Invoke()
-            ?? _constructor?.Invoke([.. _constructor.GetParameters().Select(parameter => ArgumentOf(parameter, seed))]);
+            ?? _constructor?.Invoke([.. _constructor.GetParameters().Select(one => ArgumentOf(one, seedAt(one.Position)))]);
         if (sample is not null) _contract.OnDeserialized?.Invoke(sample);
         return sample;
     });
 
+    /// <summary>With the seed 0, it is the argument that an empty document gives.</summary>
     private object? ArgumentOf(ParameterInfo parameter, int seed)
     {
         if (seed == 0) return parameter.HasDefaultValue ? Type.Missing : null;
-
-        var type = parameter.ParameterType;
-        return OrNull(() => JsonOf(type, seed, depth: 0).Deserialize(_contract.Options.GetTypeInfo(type)));
+        return OrNull(() => ValueOf(parameter.ParameterType, seed));
     }
 
-    private JsonNode? JsonOf(Type type, int seed, int depth)
-    {
-        var contract = _contract.Options.GetTypeInfo(Nullable.GetUnderlyingType(type) ?? type);
-        return contract.Kind switch
-        {
-            JsonTypeInfoKind.None => DocumentJson.NodeOf(ScalarOf(contract.Type, seed), contract),
-            JsonTypeInfoKind.Enumerable => depth < ArgumentDepthMax ? new JsonArray(JsonOf(contract.ElementType!, seed, depth + 1)) : [],
-            _ => new JsonObject(contract.Properties
-                .Where(property => depth < ArgumentDepthMax && property is { Get: not null, CustomConverter: null })
-                .Select(property => KeyValuePair.Create(property.Name, JsonOf(property.PropertyType, seed, depth + 1)))),
-        };
-    }
+    private object? ValueOf(Type type, int seed) => _values.JsonOf(type, seed).Deserialize(_contract.Options.GetTypeInfo(type));
 }

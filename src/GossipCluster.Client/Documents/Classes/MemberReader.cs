@@ -74,7 +74,7 @@ internal sealed class MemberReader(StoredMember member, JsonSerializerOptions re
         }
 
         var initial = member.Holder(owner);
-        if (!HasSetter && IsAlias(owner, initial)) return;
+        if (member.HasUnreadableElements || (!HasSetter && IsAlias(owner, initial))) return;
 
         // Views and event handlers refer to the collection that the constructor has made.
         var filled = initial is not null && CanRefill(owner, initial) ? CollectionAccess.Refill(initial, ItemsOf(stored)) : null;

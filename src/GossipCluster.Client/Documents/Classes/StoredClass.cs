@@ -24,7 +24,8 @@ internal sealed class StoredClass
         _constants = new Lazy<Dictionary<string, JsonNode?>>(FindConstants);
 
         var hidesState = HasHiddenState();
-        Doubtful = Array.FindAll(Members, one => one.Access == MemberAccess.View || (hidesState && one.Access == MemberAccess.Computed));
+        Doubtful = Array.FindAll(Members, one =>
+            one.Access == MemberAccess.View || one.HasUnreadableElements || (hidesState && one.Access == MemberAccess.Computed));
         _recomputed = new Lazy<StoredMember[]>(() => Array.FindAll(Members, member => IsRecomputed(member, json)));
     }
 
@@ -61,7 +62,8 @@ internal sealed class StoredClass
         {
             return Contract.PolymorphismOptions is { } list
                 ? $"The object has no known '{list.TypeDiscriminatorPropertyName}'. Read it as its subclass of {name}, and put it again."
-                : $"{name} is abstract or an interface. Give it a [JsonDerivedType] for each class, and put the document again.";
+                : $"{name} is abstract or an interface. Give it a [JsonDerivedType] for each class and put the document again, "
+                    + "or mark the member with [JsonIgnore].";
         }
 
         if (Contract.CreateObject is not null || BetterConstructor is not null) return null;
@@ -97,8 +99,21 @@ internal sealed class StoredClass
         return constants;
     }
 
-    private bool IsRecomputed(StoredMember member, DocumentJson json) => member.IsComputed
-        && (!Doubtful.Contains(member) || Samples.FollowsFromStored(member.Property, stored => json.Read(stored, Contract.Type)));
+    /// <summary>The stored value can also come from a member that is not stored, or from a subclass. Then only samples can tell.</summary>
+    private bool IsRecomputed(StoredMember member, DocumentJson json)
+    {
+        if (member.Access != MemberAccess.Computed) return member.IsComputed;
+
+        var getter = (member.Property.AttributeProvider as PropertyInfo)?.GetMethod;
+        if (getter is not null && ClassReflection.IsLiteral(getter)) return false;
+
+        var mayHaveOtherSource = Doubtful.Contains(member)
+            || (getter is { IsVirtual: true, IsFinal: false } && !Contract.Type.IsSealed)
+            || Contract.Properties.Any(property => property.Get is null)
+            || ClassReflection.FieldsOf(Contract.Type).Any(one => one.IsPublic && Members.All(other => !other.Is(one)))
+            || !ClassReflection.IsComplete;
+        return !mayHaveOtherSource || Samples.FollowsFromStored(member.Property, stored => json.Read(stored, Contract.Type));
+    }
 
     private bool HasHiddenState()
     {
@@ -114,6 +129,7 @@ internal sealed class StoredClass
             .SelectMany<ICustomAttributeProvider?, FieldInfo?>(member => member is PropertyInfo property
                 ? [ClassReflection.BackingFieldOf(property), ClassReflection.FieldNamedAfter(property)]
                 : [member as FieldInfo]);
-        return ClassReflection.FieldsOf(Contract.Type).Except(known).Any(one => !one!.FieldType.IsSubclassOf(typeof(Delegate)));
+        return ClassReflection.FieldsOf(Contract.Type).Except(known)
+            .Any(one => !one!.IsPublic && !one.FieldType.IsSubclassOf(typeof(Delegate)));
     }
 }

@@ -68,6 +68,11 @@ internal sealed class StoredMember
 
     public bool IsCollection => Contract.Kind is JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary;
 
+    /// <summary>True for a get-only collection of an interface, such as pending events. Version 0.5 stored it, but never read it.</summary>
+    public bool HasUnreadableElements => Access is MemberAccess.Field or MemberAccess.View
+        && Contract.ElementType is { IsAbstract: true } element
+        && Contract.Options.GetTypeInfo(element) is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null, CreateObject: null };
+
     public bool IsParameter => Property.AssociatedParameter is not null && Owner.BetterConstructor is null;
 
     /// <summary>The comparer that the initializer gives to a set or dictionary; null for the default one.</summary>
@@ -88,12 +93,21 @@ internal sealed class StoredMember
     /// <summary>The error for a value that cannot get back into this member.</summary>
     public NotSupportedException Unreadable()
     {
+        if (HasUnreadableElements)
+        {
+            return new NotSupportedException(
+                $"{this} cannot be read back. Give {Contract.ElementType!.Name} a [JsonDerivedType] for each class, "
+                + "or mark the member with [JsonIgnore].");
+        }
+
         var assembly = Owner.Contract.Type.Assembly.GetName().Name;
         var trimming = ClassReflection.IsComplete ? null : $" Or keep its field with <TrimmerRootAssembly Include=\"{assembly}\" />.";
         return new NotSupportedException(
             $"{this} cannot be read back, because its value comes from a private field. Give it a setter, which can be private."
             + $"{trimming} If it need not be stored, mark it with [JsonIgnore].");
     }
+
+    public bool Is(MemberInfo declared) => declared.Equals(Property.AttributeProvider);
 
     public override string ToString() => $"{Owner.Contract.Type.Name}.{(Property.AttributeProvider as MemberInfo)?.Name ?? Name}";
 

@@ -117,7 +117,7 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         var loss = dropped is null ? string.Empty : $", without its member {dropped.Name}";
         throw new NotSupportedException(
             $"The {actual.Name} at {PlaceOf(written)} would be stored as a {type.Name}{loss}. "
-            + $"Add [JsonDerivedType(typeof({actual.Name}), \"{actual.Name}\")] to {type.Name}.");
+            + $"Add [JsonDerivedType(typeof({actual.Name}), \"{actual.Name}\")] to {type.Name}, or mark the member with [JsonIgnore].");
     }
 
     private void RequireReturn(object value, JsonObject written, StoredClass stored)
