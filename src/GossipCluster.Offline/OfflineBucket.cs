@@ -112,8 +112,7 @@ public sealed partial class OfflineBucket
         if (change is null) return false;
 
         Loop.NoteChange();
-        var keys = change.Steps.Select(step => step.Key).Distinct(StringComparer.Ordinal);
-        Raise(Changed, new DocumentsChangedEventArgs([.. keys], isLocal: true));
+        if (change.ChangedKeys() is [_, ..] keys) Raise(Changed, new DocumentsChangedEventArgs(keys, isLocal: true));
         ReportStatus();
         return true;
     }

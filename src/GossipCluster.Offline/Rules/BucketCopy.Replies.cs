@@ -112,7 +112,7 @@ internal sealed partial class BucketCopy
     /// <summary>Nothing is lost with a change that only stores defaults, so the application is not told.</summary>
     private static void DropFailedDefaults(BucketWrite write)
     {
-        var harmless = write.Changes.Values.OfType<Change>().Where(one => one.HasFailed && one.Steps.All(step => step.OnlyDefaults));
+        var harmless = write.Changes.Values.OfType<Change>().Where(one => one.HasFailed && one.ChangedKeys() is []);
         foreach (var change in harmless.ToList()) write.Changes[change.Id] = null;
     }
 
@@ -121,7 +121,7 @@ internal sealed partial class BucketCopy
         DropFailedDefaults(write);
         var touched = write.Changes.Keys
             .Select(id => _outbox.Waiting.GetValueOrDefault(id) ?? _outbox.Applied[id])
-            .SelectMany(change => change.Steps, (_, step) => step.Key);
+            .SelectMany(change => change.ChangedKeys());
         List<string> keys = [.. write.Documents.Keys.Union(touched, StringComparer.Ordinal)];
         Commit(write);
         return new Received(keys, [.. write.Changes.Values.OfType<Change>().Where(change => change.HasFailed)]);

@@ -33,6 +33,20 @@ public sealed class BasicFormTests : JobTest
     }
 
     [Fact]
+    public async Task An_edit_that_only_stores_defaults_raises_no_event()
+    {
+        await BeginAsync(OfflineStepSet.Basic, stored: "{}");
+        var events = 0;
+        Bob.Changed += (_, _) => events++;
+        Bob.ChangeFailed += (_, _) => events++;
+
+        await EditAsync(Bob, job => job.Stock = 10);
+        await SyncAsync();
+
+        Assert.Equal((0, 0), (events, Bob.Status.WaitingCount));
+    }
+
+    [Fact]
     public async Task A_device_that_has_never_synced_works_with_an_older_endpoint()
     {
         Link.Proxy = request => request.ContainsKey("extended") ? UnknownMember() : null;

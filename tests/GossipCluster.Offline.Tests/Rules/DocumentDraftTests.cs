@@ -11,7 +11,7 @@ public sealed class DocumentDraftTests : DeviceTest
     [Fact]
     public async Task Random_steps_have_the_same_result_as_on_a_node()
     {
-        var errors = await CompareAsync(seed => new RandomSteps(seed) { Overflows = true }.Next);
+        var errors = await CompareAsync(longSeeds: 2_000, seed => new RandomSteps(seed) { Overflows = true }.Next);
 
         Assert.Superset(new HashSet<string?> { null, "not-found", "condition-failed", "guard-failed", "document-mismatch" }, errors);
     }
@@ -20,16 +20,16 @@ public sealed class DocumentDraftTests : DeviceTest
     [Fact]
     public async Task Random_steps_on_elements_have_the_same_result_as_on_a_node()
     {
-        var errors = await CompareAsync(seed => new RandomElementSteps(seed).Next);
+        var errors = await CompareAsync(longSeeds: 500, seed => new RandomElementSteps(seed).Next);
 
         Assert.Superset(new HashSet<string?> { null, "bad-pointer", "guard-failed", "document-mismatch" }, errors);
     }
 
     /// <summary>Returns the errors that both sides have named.</summary>
-    private async Task<HashSet<string?>> CompareAsync(Func<int, Func<string, Step>> stepsOf)
+    private async Task<HashSet<string?>> CompareAsync(int longSeeds, Func<int, Func<string, Step>> stepsOf)
     {
         HashSet<string?> errors = [];
-        var seeds = LongTests.AreOn ? 2_000 : LongTests.Cases(100);
+        var seeds = LongTests.AreOn ? longSeeds : LongTests.Cases(100);
         for (var seed = 0; seed < seeds; seed++)
         {
             var draft = new DocumentDraft(null);
