@@ -51,7 +51,8 @@ public sealed partial class OfflineBucket
         {
             var texts = await Task.Run(() => TextsOf(writes), cancel);
             var steps = TypedChanges.StepsOf(writes, key => texts[key] is { } text ? JsonNode.Parse(text)!.AsObject() : null);
-            if (steps is []) return;
+            var changesNothing = steps.TrueForAll(step => step.OnlyDefaults);
+            if (changesNothing && await Task.Run(() => Copy.Use(rules => steps.TrueForAll(rules.IsRedundant)), cancel)) return;
 
             var isStored = await WriteAsync(
                 (rules, now) => texts.All(read => rules.Read(read.Key) == read.Value) ? rules.Make(steps, now) : null, cancel);

@@ -125,6 +125,67 @@ public sealed class ObjectStoryTests : JobTest
             .CommitAsync(Cancel);
     }
 
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task An_edit_of_an_assigned_object_is_refused_with_the_assignment(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule, stored: """{"report":{"author":"","text":""}}""");
+        await EditAsync(Ann, job => job.Report = new("ann", ""));
+        await EditAsync(Bob, job => job.Report = new("bob", ""), job => job.Report = job.Report! with { Text = "unsafe" });
+
+        Assert.Equal(new Report("ann", ""), (await SyncAsync()).Report);
+        Assert.Equal(["guard-failed", "follows-refused"], ErrorsOfBob);
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task Edits_of_a_new_line_spare_one_that_looks_like_it(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await Ann.AppendAsync("job", (Job job) => job.Lines, new Line { Id = 3 }, Cancel);
+        await Bob.AppendAsync("job", (Job job) => job.Lines, new Line { Id = 3 }, Cancel);
+        await EditAsync(Ann, job => job.Lines[2].Done = true);
+        await EditAsync(Bob, job => job.Lines[2].Note = "gas", job => job.Lines.RemoveAt(2));
+
+        Assert.Equal("1 2 3x 3", (await SyncAsync()).Checklist());
+        Assert.Equal(["guard-failed", "guard-failed"], ErrorsOfBob);
+    }
+
+    [Theory]
+    [MemberData(nameof(Rules))]
+    public async Task First_edits_of_a_new_document_merge(OfflineStepSet? rule)
+    {
+        await BeginAsync(rule);
+        await Ann.EditOrCreateAsync("day", new Job(), job => job.Hours++, cancel: Cancel);
+        await Bob.DeleteAsync("job", Cancel);
+        foreach (var key in (string[])["day", "job"])
+            await Bob.EditOrCreateAsync(key, new Job(), job => job.Price = job.Price with { Amount = 7 }, cancel: Cancel);
+        Assert.Equal(["day", "job"], Bob.Keys());
+
+        await SyncAsync();
+
+        Assert.Equal([(1m, 7m), (0m, 7m)], Bob.All<Job>().Select(job => (job.Hours, job.Price.Amount)));
+    }
+
+    [Theory]
+    [InlineData(OfflineStepSet.Basic, "{}", "1 2 3 4")]
+    [InlineData(OfflineStepSet.Basic, """{"lines":null}""", "3 4")]
+    [InlineData(OfflineStepSet.Extended, """{"lines":null}""", "3 4")]
+    public async Task First_appends_and_increments_all_count(OfflineStepSet rule, string stored, string checklist)
+    {
+        await BeginAsync(rule, stored);
+        foreach (var (laptop, id) in new[] { (Ann, 3), (Bob, 4) })
+        {
+            await laptop.AppendAsync("job", (Job job) => job.Lines, new Line { Id = id }, Cancel);
+            await laptop.IncrementAsync<Job>("job", job => job.Stock, -1, Cancel);
+        }
+
+        var result = await SyncAsync();
+
+        Assert.Equal((checklist, 8), (result.Checklist(), result.Stock));
+        Assert.Empty(ErrorsOfBob);
+    }
+
     [Fact]
     public async Task A_new_member_starts_at_what_its_class_reads()
     {

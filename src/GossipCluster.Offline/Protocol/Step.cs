@@ -36,6 +36,14 @@ internal sealed record Step(string Key, StepKind Kind, string? Json)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool StoresWhole { get; init; }
 
+    /// <summary>True for an edit that gives a value the form that the next one needs. Another device may have done that first.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRepair { get; init; }
+
+    /// <summary>The objects that the application has assigned, and of which the edit writes only the members that differ.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public IReadOnlyList<string>? Assigned { get; init; }
+
     [JsonIgnore]
     public bool IsExtended => Fallback is not null || OnlyDefaults;
 

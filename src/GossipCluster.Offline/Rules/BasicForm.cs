@@ -36,12 +36,29 @@ internal static class BasicForm
         return steps is [] ? change.Refused(Needless) : change with { Steps = steps };
     }
 
+    /// <summary>The defaults that an increment or append starts from, and that the basic steps lack.</summary>
+    public static List<EditStep> MissingStarts(IEnumerable<EditStep> extended, List<EditStep> basic) => [.. extended
+        .Where(given => given.IsMemberDefault)
+        .Where(given => basic.FindAll(step => step.Pointer == given.Pointer && !step.IsGuard)
+            is [{ Kind: EditKind.Increment or EditKind.Append }])];
+
+    /// <summary>Makes a default part of the amount or the elements, so that a rule sees the kind and path that it expects.</summary>
+    private static EditStep Including(EditStep start, EditStep write) => start.Value is JsonArray first
+        ? write with { Value = new JsonArray([.. first.Concat(write.Value!.AsArray()).Select(element => element?.DeepClone())]) }
+        : write with { By = write.By + start.Value!.GetValue<long>() };
+
     /// <summary>Tries a step on the draft, and adds its results to the basic one.</summary>
     private static Refusal? Complete(ref Step basic, Step step, SentChange change, DocumentDraft draft)
     {
         if (step.Fallback is not { } fallback) return null;
 
         List<EditStep> steps = [.. new ParsedEdit(basic).Steps, .. fallback.Guarded.Select(place => Slot.GuardOf(draft.Document, place))];
+        foreach (var start in MissingStarts(new ParsedEdit(step).Steps, steps))
+        {
+            var index = steps.FindIndex(write => write.IsWrite && write.Pointer == start.Pointer);
+            if (!Slot.TryFind(draft.Document, start.Pointer, out _)) steps[index] = Including(start, steps[index]);
+        }
+
         var trial = new DocumentDraft(draft.Document);
         var previous = change.Steps.TakeWhile(earlier => !ReferenceEquals(earlier, step)).LastOrDefault();
         if (previous is { OnlyDefaults: true } && previous.Key == step.Key) trial.Apply(previous, checksGuards: false);

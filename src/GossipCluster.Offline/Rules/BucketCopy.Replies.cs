@@ -109,8 +109,8 @@ internal sealed partial class BucketCopy
         }
     }
 
-    /// <summary>Nothing is lost with a change that only stores defaults, so the application is not told.</summary>
-    private static void DropFailedDefaults(BucketWrite write)
+    /// <summary>Nothing is lost with a change that only stores defaults or repairs, so the application is not told.</summary>
+    private static void DropHarmlessFailures(BucketWrite write)
     {
         var harmless = write.Changes.Values.OfType<Change>().Where(one => one.HasFailed && one.ChangedKeys() is []);
         foreach (var change in harmless.ToList()) write.Changes[change.Id] = null;
@@ -118,7 +118,7 @@ internal sealed partial class BucketCopy
 
     private Received CommitAndDescribe(BucketWrite write)
     {
-        DropFailedDefaults(write);
+        DropHarmlessFailures(write);
         var touched = write.Changes.Keys
             .Select(id => _outbox.Waiting.GetValueOrDefault(id) ?? _outbox.Applied[id])
             .SelectMany(change => change.ChangedKeys());

@@ -59,7 +59,22 @@ internal sealed partial class BucketCopy
 
     /// <summary>Stores a change in the outbox.</summary>
     /// <exception cref="Client.GossipClusterException">The change does not fit the documents that the device shows.</exception>
-    public Change Make(IReadOnlyList<Step> steps, DateTimeOffset now) => Enqueue(steps, now, replaced: null);
+    public Change Make(IReadOnlyList<Step> steps, DateTimeOffset now)
+    {
+        if (!steps.Any(step => step.IsRepair)) return Enqueue(steps, now, replaced: null);
+
+        // A repair is a change of its own, so that its failure refuses nothing else. None is stored unless all steps fit.
+        Prepare(steps, putsCreate: true);
+        var repairs = steps.DistinctBy(step => step.Key, StringComparer.Ordinal).Where(step => step.IsRepair && Exists(step.Key)).ToList();
+        foreach (var repair in repairs) Enqueue([repair], now, replaced: null);
+
+        var rest = steps.Where(step => !repairs.Exists(repair => ReferenceEquals(repair, step)));
+        return Enqueue([.. rest.Select(step => step with { IsRepair = false })], now, replaced: null);
+    }
+
+    /// <summary>True if a step only stores defaults, and the outbox has it already.</summary>
+    public bool IsRedundant(Step step) =>
+        step.OnlyDefaults && _outbox.Views.TryGetValue(step.Key, out var view) && (view.Has(step) || view.Has(WithoutCreation(step)));
 
     /// <summary>Replaces a failed change with a new one that has its steps. Returns null if it is gone.</summary>
     public Change? Repeat(long id, DateTimeOffset now) =>
@@ -91,7 +106,17 @@ internal sealed partial class BucketCopy
             .ToDictionary(key => key, key => new DocumentDraft(ViewOf(key)), StringComparer.Ordinal);
         try
         {
-            return [.. steps.Select(step => Prepare(step, drafts[step.Key], putsCreate))];
+            List<Step> prepared = [];
+            var wasSeen = false;
+            foreach (var step in steps)
+            {
+                // A document that only the defaults of this edit create is still new.
+                var followsDefaults = prepared is [.., { OnlyDefaults: true } last] && last.Key == step.Key;
+                if (!followsDefaults) wasSeen = drafts[step.Key].Document is not null && IsCreated(step.Key);
+                prepared.Add(Prepare(step, drafts[step.Key], putsCreate, wasSeen));
+            }
+
+            return [.. prepared];
         }
         finally
         {
@@ -99,9 +124,9 @@ internal sealed partial class BucketCopy
         }
     }
 
-    private Step Prepare(Step step, DocumentDraft draft, bool putsCreate)
+    private Step Prepare(Step step, DocumentDraft draft, bool putsCreate, bool wasSeen)
     {
-        var wasSeen = draft.Document is not null && IsCreated(step.Key);
+        if (step.Kind == StepKind.Edit) step = GuardedAgainstTwins(step, draft.Document);
         if (step.Kind == StepKind.Put && draft.Document is null && putsCreate) step = step with { Kind = StepKind.Create };
         if (step.Kind == StepKind.Edit && wasSeen && _rules.EditsNeverCreate) step = WithoutCreation(step);
         if (draft.Apply(step, checksGuards: true) is not { } refusal) return step;
@@ -145,22 +170,6 @@ internal sealed partial class BucketCopy
         Commit(write);
         _lastOfRun = change;
         return change;
-    }
-
-    /// <summary>The waiting changes that have stored what a step works on. A creation needs none.</summary>
-    private IEnumerable<long> BasesOf(Step asked, Step prepared)
-    {
-        var key = asked.Key;
-        if (prepared.Kind == StepKind.Create || !_outbox.Views.TryGetValue(key, out var view)) return [];
-        if (prepared.Kind != StepKind.Edit) return view.Creations.TakeLast(1).Where(_outbox.Waiting.ContainsKey);
-
-        var edit = new ParsedEdit(asked);
-        var isInside = Origins.BasesOf(edit, ViewOf(key)).Any();
-        var ofParts = isInside ? view.OriginsOver(() => ConfirmedDocument(key)).ChangesUnder(edit) : [];
-
-        // An edit that was allowed to create its document also accepts the one of another device.
-        var ofDocument = edit.Initial is null ? view.Creations.TakeLast(1).Concat(view.Puts.TakeLast(1)) : [];
-        return ofDocument.Concat(ofParts).Where(_outbox.Waiting.ContainsKey);
     }
 
     /// <summary>The document that the device shows. A caller that changes it must undo that.</summary>

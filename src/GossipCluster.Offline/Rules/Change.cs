@@ -35,9 +35,9 @@ internal sealed record Change(
     [JsonIgnore]
     public IReadOnlyList<Step> ShownSteps => HasFailed || Refusal is not null ? [] : Steps;
 
-    /// <summary>The documents that can look different through this change. Defaults do not show.</summary>
+    /// <summary>The documents that can look different through this change. Defaults and repairs keep their meaning.</summary>
     public IReadOnlyList<string> ChangedKeys() =>
-        [.. Steps.Where(step => !step.OnlyDefaults).Select(step => step.Key).Distinct(StringComparer.Ordinal)];
+        [.. Steps.Where(step => !step.OnlyDefaults && !step.IsRepair).Select(step => step.Key).Distinct(StringComparer.Ordinal)];
 
     /// <summary>This change with the outcome that a mark has for it; null if it still waits.</summary>
     public Change? DecidedBy(Outcomes outcomes)

@@ -61,6 +61,8 @@ internal sealed class DocumentView
         Invalidate();
     }
 
+    public bool Has(Step step) => _blocks.Values.Any(block => block.Has(step));
+
     public void Invalidate()
     {
         _isCached = false;
@@ -108,6 +110,8 @@ internal sealed class DocumentView
             _steps.Add((id, step));
         }
 
+        public bool Has(Step step) => _steps.Exists(entry => entry.Step == step);
+
         public int Strike(long id)
         {
             _summary = null;
@@ -128,7 +132,8 @@ internal sealed class DocumentView
 
         public void ApplyTo(Origins origins)
         {
-            if (Summary() is { } summary && origins.TryApply(summary)) return;
+            var assigns = _steps.Exists(entry => entry.Step.Assigned is not null);
+            if (!assigns && Summary() is { } summary && origins.TryApply(summary)) return;
 
             foreach (var (id, step) in Shown) origins.Apply(id, step);
         }

@@ -22,12 +22,39 @@ internal sealed class Origins(JsonObject? confirmed)
     public IEnumerable<long> ChangesUnder(ParsedEdit edit) =>
         BasesOf(edit, _document).Where(_changeIds.ContainsKey).Select(node => _changeIds[node]);
 
+    /// <summary>Guards that nobody else adds an object that the edit would take for an element from the outbox.</summary>
+    /// <param name="edit">The edit.</param>
+    /// <param name="document">The document directly before it.</param>
+    public IEnumerable<EditStep> GuardsAgainstTwins(ParsedEdit edit, JsonObject? document)
+    {
+        foreach (var tokens in edit.Steps.Where(step => step.IsWrite).SelectMany(PointersOf).Select(EditPointer.TokensOf))
+        {
+            foreach (var (level, slot) in Slot.Along(_document, tokens).Index())
+            {
+                if (slot is not { IsElement: true, Value: JsonObject element } || !_changeIds.ContainsKey(element)) continue;
+
+                var array = $"/{string.Join('/', tokens[..level])}";
+                if (!Slot.TryFind(document, array, out var found) || found is not JsonArray elements) continue;
+
+                var match = ElementMatch.Parse(tokens[level])!;
+                var twin = new ElementMatch(match.Pattern, elements.Count(match.Matches) + 1);
+                yield return new EditStep(EditKind.ExpectMissing, twin.PointerIn(array), Value: null);
+            }
+        }
+    }
+
     public void Apply(long id, Step step)
     {
         var draft = new DocumentDraft(_document);
         draft.Apply(step, checksGuards: false);
-        foreach (var node in draft.Created) _changeIds[node] = id;
         _document = draft.Document;
+        if (step.IsRepair) return;
+
+        foreach (var node in draft.Created) _changeIds[node] = id;
+        foreach (var pointer in step.Assigned ?? [])
+        {
+            if (Slot.TryFind(_document, pointer, out var assigned) && assigned is not null) _changeIds[assigned] = id;
+        }
     }
 
     /// <summary>Runs the summary of several changes, unless it creates something and so hides an origin.</summary>

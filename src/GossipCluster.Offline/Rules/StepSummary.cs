@@ -10,7 +10,7 @@ internal static class StepSummary
     /// <summary>One edit with the effect of all steps, apart from their guards; null if their order matters too much.</summary>
     public static Step? Of(IReadOnlyList<Step> steps)
     {
-        if (steps.Count < 2 || steps.Any(step => step.Kind != StepKind.Edit)) return null;
+        if (steps.Count < 2 || steps.Any(step => step.Kind != StepKind.Edit || step.IsRepair)) return null;
 
         var edits = steps.Select(step => new ParsedEdit(step)).ToList();
         if (edits.SelectMany(edit => edit.Steps).Any(DependsOnOrder)) return null;

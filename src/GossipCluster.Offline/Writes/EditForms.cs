@@ -34,6 +34,12 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
         var added = edit.Where(step => IsAdded(step, edit, basic)).ToList();
         List<EditStep> steps = [.. edit.Except(added)];
         var defaults = DefaultsOf([.. steps.Where(step => step.Pointer is []), .. added, .. GuardedConstants(steps)]);
+
+        // The guards of a first edit must also hold in the initial document that another device has stored.
+        var guardsInitial = shown is null && steps.Exists(step => step.IsGuard) && !steps.Exists(step => GuardsWhole(step, mode));
+        if (guardsInitial && defaults is [] && steps.Find(step => step.Pointer is []) is { } creation)
+            defaults = [StepOf([creation]) with { OnlyDefaults = true }];
+
         var adapted = defaults is [var first] ? AdaptGuards(steps, first) : [];
 
         var extended = StepOf(steps) with { StoresWhole = steps.Exists(step => GuardsWhole(step, mode)) };
@@ -56,6 +62,8 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
     /// <summary>Unless the mode asks for it, only a replacement guards the whole document.</summary>
     private static bool GuardsWhole(EditStep step, EditMode mode) =>
         step.Pointer is [] && (step.Kind == EditKind.ExpectMissing || (step.Kind == EditKind.Expect && mode != EditMode.IfUnchanged));
+
+    private static bool IsDecimal(JsonNode? value) => value is JsonValue number && !number.TryGetValue(out long _);
 
     private Step StepOf(IEnumerable<EditStep> steps) => Step.Edit(key, EditStep.JsonOf(steps));
 
@@ -90,11 +98,13 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
 
         var rewritten = sums.Union(arrays, StringComparer.Ordinal).ToList();
         var writes = basic.Where(step => !step.IsGuard && !rewritten.Exists(step.IsWithin)).ToList();
-        if (writes.Exists(IsDecimalIncrement)) return Fallback.Wait;
+        var starts = BasicForm.MissingStarts(steps, writes);
+        if (writes.Exists(IsDecimalIncrement) || starts.Exists(start => IsDecimal(start.Value))) return Fallback.Wait;
 
         rewritten.RemoveAll(place => writes.Exists(write => write.IsWrite && EditPointer.IsWithin(place, write.Pointer)));
         HashSet<string> guarded = [.. tested.Select(guard => guard.Pointer).Concat(adapted).Select(BasicPartOf)];
         guarded.UnionWith(mode == EditMode.LaterWins ? sums : rewritten);
+        guarded.UnionWith(starts.Select(start => start.Pointer));
         var guards = basic.Where(step => step.IsGuard && !guarded.Any(step.IsWithin));
         return new Fallback(StepOf([.. writes, .. guards]).Json, rewritten, [.. guarded]);
 
@@ -105,6 +115,6 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
     {
         if (step.Kind != EditKind.Increment) return false;
         if (step.By.Scale > 0 || step.AtLeast?.Scale > 0) return true;
-        return Slot.TryFind(shown, step.Pointer, out var found) && found is JsonValue number && !number.TryGetValue(out long _);
+        return Slot.TryFind(shown, step.Pointer, out var found) && IsDecimal(found);
     }
 }

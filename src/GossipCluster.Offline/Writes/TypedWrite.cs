@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Client.Edits;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 
@@ -23,9 +24,13 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
         var typed = DocumentChange<T>.Of(change, json);
         return
         [
-            new TypedWrite(key, shown => typed.FitTo(shown ?? initial).Repair is { } repair ? StepsOf(repair, shown) : []),
+            new TypedWrite(key, RepairOf),
             new TypedWrite(key, shown => StepsOf(typed.FitTo(shown ?? initial).Steps, shown), new DocumentClass(typeof(T), json)),
         ];
+
+        Step[] RepairOf(JsonObject? shown) => typed.FitTo(shown ?? initial).Repair is { } repair
+            ? [.. StepsOf(repair, shown).Select(step => step with { IsRepair = true })]
+            : [];
 
         Step[] StepsOf(DocumentSteps fitted, JsonObject? shown)
         {
@@ -57,8 +62,21 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
             var forms = new EditForms(key, shown, json.ConstantsOf(edited.GetType()));
             if (!difference.IsChanged) return forms.DefaultsOf(steps);
 
-            return forms.StepsOf(steps, Parse(difference.ForDevice(mode, StepForm.Older), creation), mode);
+            var fitted = forms.StepsOf(steps, Parse(difference.ForDevice(mode, StepForm.Older), creation), mode);
+            if (AssignedBy(steps) is [_, ..] assigned) fitted[^1] = fitted[^1] with { Assigned = assigned };
+            return fitted;
         }
+    }
+
+    /// <summary>Outside elements, a difference guards a scalar if the object around it was assigned.</summary>
+    private static string[] AssignedBy(IReadOnlyList<EditStep> steps)
+    {
+        var guarded = steps.Where(step => step.IsGuard).Select(step => step.Pointer).ToHashSet(StringComparer.Ordinal);
+        return [.. steps
+            .Where(step => step is { Kind: EditKind.Set, Value: JsonValue } && guarded.Contains(step.Pointer))
+            .Select(step => step.Pointer[..step.Pointer.LastIndexOf('/')])
+            .Where(owner => owner.Length > 0 && !ElementMatch.IsIn(owner))
+            .Distinct(StringComparer.Ordinal)];
     }
 
     private static IReadOnlyList<EditStep> Parse(DocumentSteps steps, JsonObject? initial)

@@ -33,14 +33,15 @@ public sealed class BasicFormTests : JobTest
     }
 
     [Fact]
-    public async Task An_edit_that_only_stores_defaults_raises_no_event()
+    public async Task An_edit_that_only_stores_defaults_waits_once_and_raises_no_event()
     {
         await BeginAsync(OfflineStepSet.Basic, stored: "{}");
         var events = 0;
         Bob.Changed += (_, _) => events++;
         Bob.ChangeFailed += (_, _) => events++;
 
-        await EditAsync(Bob, job => job.Stock = 10);
+        await EditAsync(Bob, job => job.Stock = 10, job => job.Stock = 10);
+        Assert.Equal(1, Bob.Status.WaitingCount);
         await SyncAsync();
 
         Assert.Equal((0, 0), (events, Bob.Status.WaitingCount));
