@@ -14,6 +14,12 @@ internal sealed class DocumentDifference(JsonElement stored, Snapshot before, Sn
     /// <summary>If false, the steps can still store defaults, or repair computed members.</summary>
     public bool IsChanged => stored.IsMissing() || !before.IsSame(after);
 
+    /// <summary>Like <see cref="IsChanged"/>, but without computed members, which can change by themselves, as an age does.</summary>
+    public bool ChangesState => stored.IsMissing() || !before.HasSameState(after);
+
+    /// <summary>Like <see cref="ForTransaction"/>, and stores all missing members.</summary>
+    public DocumentSteps ForMigration(StepForm form) => Plan(EditRoute.Migration, form).ToSteps();
+
     /// <summary>Steps without guards, because a transaction checks the ETag.</summary>
     public DocumentSteps ForTransaction(StepForm form) => Plan(EditRoute.Transaction, form).ToSteps();
 

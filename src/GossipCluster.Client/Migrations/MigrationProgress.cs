@@ -9,7 +9,7 @@ public sealed record MigrationProgress
     /// <summary>The documents whose migration was acknowledged.</summary>
     public int Migrated { get; init; }
 
-    /// <summary>The documents that had the new version already, or were deleted meanwhile.</summary>
+    /// <summary>The documents that had the new version already, belong to another subclass, or were deleted meanwhile.</summary>
     public int Skipped { get; init; }
 
     /// <summary>The documents that could not be migrated, and are unchanged.</summary>

@@ -10,7 +10,7 @@ internal sealed record MigrationSteps(JsonObject Stored, DocumentDifference Diff
 {
     public DocumentSteps In(StepForm form)
     {
-        var steps = Difference.ForTransaction(form);
+        var steps = Difference.ForMigration(form);
 
         // An edit can change each member only once.
         foreach (var (kind, part) in steps.Json.ToArray())

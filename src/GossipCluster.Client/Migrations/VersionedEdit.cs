@@ -18,11 +18,11 @@ internal sealed class VersionedEdit<T>(DocumentJson json, LambdaExpression versi
 
     private StringComparer Names => json.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
-    /// <summary>Returns null if the document has the new version.</summary>
+    /// <summary>Returns null if the document has the new version, or belongs to another subclass.</summary>
     public MigrationSteps? StepsFor(JsonElement document, string place)
     {
         var stored = JsonObject.Create(document)!;
-        if (VersionIn(stored) >= to) return null;
+        if (VersionIn(stored) >= to || IsOfOtherSubclass(stored, place)) return null;
 
         lock (_gate)
         {
@@ -42,6 +42,9 @@ internal sealed class VersionedEdit<T>(DocumentJson json, LambdaExpression versi
         DocumentMember.Of(version, json).Pointer.Split('/') is [_, var token]
             ? token.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal)
             : throw new ArgumentException($"'{version}' is nested. The version must be a member of {typeof(T).Name}.", nameof(version));
+
+    private bool IsOfOtherSubclass(JsonObject stored, string place) =>
+        json.DiscriminatorOf(typeof(T)) is { } name && stored[name] is { } kind && !JsonNode.DeepEquals(kind, AsRead(stored, place)[name]);
 
     private void RequireSharedMember(JsonObject stored, T value)
     {

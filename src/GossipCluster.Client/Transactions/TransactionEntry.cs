@@ -102,7 +102,7 @@ internal sealed class TransactionEntry(string key, string place, DocumentJson js
 
         // A document that was only read does not get the defaults of the reader's class.
         var difference = tracked.DifferenceTo(_value!);
-        if (!difference.IsChanged && !_wasGiven) return null;
+        if (!difference.ChangesState && !_wasGiven) return null;
 
         var steps = difference.ForTransaction(form);
         if (!steps.IsEmpty) return DocumentOperation.Edit(steps);

@@ -141,6 +141,44 @@ public sealed partial class MigrationTests : IDisposable
         Assert.Contains("incomplete", failed.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Another_subclass_is_left_for_its_own_migration()
+    {
+        await PutAsync("book", """{"$type":"book","price":2}""");
+        await PutAsync("film", """{"$type":"film","price":2}""");
+
+        await Documents.MigrateAsync<Book>("b", book => book.Version, 0, 1, book => book.Price *= 100, cancel: Cancel);
+
+        Assert.Equal("""{"$type":"book","price":200,"version":1}""", await TextAsync("book"));
+        Assert.Equal("""{"$type":"film","price":2}""", await TextAsync("film"));
+    }
+
+    [Fact]
+    public async Task An_edit_that_has_read_the_old_version_runs_again_if_it_must_be_unchanged()
+    {
+        await PutAsync("k", """{"price":2}""");
+        using var client = BeforeEachWrite(() => MigrateAsync());
+
+        await DocumentsOf(client).With(EditMode.IfUnchanged)
+            .EditAsync<Counted>("b", "k", one => one.Price += one.Version == 1 ? 500 : 5, cancel: Cancel);
+
+        Assert.Equal(700, (await Documents.ReadAsync<Counted>("b", "k", cancel: Cancel)).Value!.Price);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("c")]
+    public async Task New_members_are_stored_in_all_elements_even_if_they_are_random(string? renamed)
+    {
+        await PutAsync("k", """{"lines":[{"item":"a"},{"item":"a"},{"item":"b"}]}""");
+
+        await Documents.MigrateAsync<Basket>("b", one => one.Version, 0, 1, one => one.Lines[2].Item = renamed ?? "b", cancel: Cancel);
+
+        var lines = JsonNode.Parse((await TextAsync("k"))!)!["lines"]!.AsArray();
+        Assert.Equal(3, lines.Select(line => (Guid?)line!["id"]).OfType<Guid>().Distinct().Count());
+        Assert.All(lines, line => Assert.Equal("pcs", (string?)line!["unit"]));
+    }
+
     public void Dispose() => _node.Dispose();
 
     private static Product ToCents(Product product) =>
@@ -171,6 +209,30 @@ public sealed partial class MigrationTests : IDisposable
 
     private sealed record Hasty(int Price, int Version = 1);
 
+    private sealed record Basket(List<BasketLine> Lines, int Version);
+
+    private sealed class BasketLine
+    {
+        public Guid Id { get; set; } = Guid.NewGuid();
+
+        public string? Item { get; set; }
+
+        public string Unit { get; set; } = "pcs";
+    }
+
+    [JsonDerivedType(typeof(Book), "book")]
+    [JsonDerivedType(typeof(Film), "film")]
+    private abstract class Medium
+    {
+        public int Price { get; set; }
+
+        public int Version { get; set; }
+    }
+
+    private sealed class Book : Medium;
+
+    private sealed class Film : Medium;
+
     private sealed class Counted
     {
         [Sum]
@@ -191,6 +253,8 @@ public sealed partial class MigrationTests : IDisposable
 
     [JsonSerializable(typeof(Product))]
     [JsonSerializable(typeof(Hasty))]
+    [JsonSerializable(typeof(Basket))]
+    [JsonSerializable(typeof(Medium))]
     [JsonSerializable(typeof(Counted))]
     [JsonSerializable(typeof(JsonNode))]
     private sealed partial class ProductJson : JsonSerializerContext;

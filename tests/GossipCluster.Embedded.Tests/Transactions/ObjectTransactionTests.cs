@@ -48,6 +48,14 @@ public sealed partial class ObjectTransactionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_computed_member_that_changes_by_itself_makes_no_reader_a_writer()
+    {
+        await RunAsync(transaction => transaction.ReadAsync<Ageing>("ann"));
+
+        Assert.Equal("""{"balance":100}""", await TextAsync("ann"));
+    }
+
+    [Fact]
     public async Task Reads_show_own_creations_and_deletes()
     {
         await RunAsync(async transaction =>
@@ -260,6 +268,11 @@ public sealed partial class ObjectTransactionTests : IAsyncLifetime
 
     private sealed record Note(string Text);
 
+    private sealed record Ageing(DateTime Opened)
+    {
+        public TimeSpan Age => DateTime.UtcNow - Opened;
+    }
+
     private sealed class LateClock : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddHours(-1);
@@ -267,6 +280,7 @@ public sealed partial class ObjectTransactionTests : IAsyncLifetime
 
     [JsonSerializable(typeof(Account))]
     [JsonSerializable(typeof(Note))]
+    [JsonSerializable(typeof(Ageing))]
     [JsonSerializable(typeof(JsonNode))]
     private sealed partial class BankJson : JsonSerializerContext;
 }

@@ -16,7 +16,13 @@ internal sealed partial class Comparison
     /// <summary>A step in an object that somebody has removed would get the whole change of a device refused.</summary>
     private bool MaintainsUnchanged => Maintains && route != EditRoute.Device;
 
+    /// <summary>A migration runs once and guards the document. So it can store any default, even a random one, in any element.</summary>
+    private bool Completes => route == EditRoute.Migration;
+
     private static bool HasComputed(Snapshot value) => value.Shape?.HasComputed == true || value.Parts.Any(HasComputed);
+
+    private static bool IsSafeDefault(Place owner, string name, Snapshot value) =>
+        !(owner.IsRoot && IsVersion(name, value)) && value.Member?.IsConstantDefault(value.Json) == true;
 
     /// <summary>With the version of new documents, an old one would look as if it were migrated.</summary>
     private static bool IsVersion(string name, Snapshot value) => name.EndsWith("version", StringComparison.OrdinalIgnoreCase)
@@ -24,7 +30,7 @@ internal sealed partial class Comparison
 
     private void MaintainMember(Place owner, StoredMembers members, string name, Snapshot value, bool storesDefaults)
     {
-        if (!Maintains || IsOlder || _maintenanceSteps >= MaintenanceStepsMax) return;
+        if (!Completes && (!Maintains || IsOlder || _maintenanceSteps >= MaintenanceStepsMax)) return;
 
         // A stored null would refuse the increments and appends that a missing member takes.
         var (storedName, stored) = members.Find(name);
@@ -41,7 +47,7 @@ internal sealed partial class Comparison
         {
             MaintainInside(place, value, storesDefaults);
         }
-        else if (storesDefaults && !(owner.IsRoot && IsVersion(name, value)) && value.Member?.IsConstantDefault(value.Json) == true)
+        else if (Completes || (storesDefaults && IsSafeDefault(owner, name, value)))
         {
             _maintenanceSteps++;
             plan.Default(place, value.Json);
@@ -57,7 +63,7 @@ internal sealed partial class Comparison
             var members = new StoredMembers(place.Value, value);
             foreach (var (name, member) in value.Members) MaintainMember(place, members, name, member, storesDefaults);
         }
-        else if (value.Kind == JsonValueKind.Array && HasElementSteps(value) && HasComputed(value))
+        else if (value.Kind == JsonValueKind.Array && HasElementSteps(value) && (Completes || HasComputed(value)))
         {
             var origins = new ElementOrigins(place.Value, value);
             MaintainElements(place, value, Enumerable.Range(0, value.Elements.Length), origins, new ElementNames(origins));
@@ -73,10 +79,11 @@ internal sealed partial class Comparison
         {
             var element = read.Elements[index];
             var stored = origins.ValueOf(index);
-            if (stored.IsSame(element.Json) || !HasComputed(element)) continue;
+            if (stored.IsSame(element.Json) || !(Completes || HasComputed(element))) continue;
 
             var name = names.Of(origins.PlaceOf(index));
-            if (name.IsUnique && name.Fits) MaintainInside(list.Element(name.Match, stored), element, storesDefaults: false);
+            if ((Completes || name.IsUnique) && name.Fits)
+                MaintainInside(list.Element(name.Match, stored), element, storesDefaults: false);
         }
     }
 

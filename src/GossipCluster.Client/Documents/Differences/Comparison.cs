@@ -9,6 +9,7 @@ internal enum EditRoute
 {
     Direct,
     Transaction,
+    Migration,
     Device,
 }
 
@@ -71,7 +72,8 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
 
         if (place.Value.IsMissing()) place = StartFrom(place, before);
         var isAssigned = after.IsAssignedOver(before);
-        if (isAssigned && after.IsSingle && !place.IsRoot && !place.IsInElement) place = place with { IsGuarded = true };
+        var isMember = place.IsInElement ? after.Member is not null : !place.IsRoot;
+        if (isAssigned && after.IsSingle && isMember) place = place with { IsGuarded = true };
 
         var start = plan.Now;
         var stored = CompareMembers(place, before, after);

@@ -82,6 +82,16 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
 
     public bool IsSame(Snapshot other) => json.IsSame(other.Json);
 
+    /// <summary>True if the two differ at most in computed members.</summary>
+    public bool HasSameState(Snapshot other) => IsComputed || other.IsComputed || IsSame(other) || (Kind, other.Kind) switch
+    {
+        (JsonValueKind.Object, JsonValueKind.Object) =>
+            Members.Keys.Union(other.Members.Keys, StringComparer.Ordinal).All(name => this[name].HasSameState(other[name])),
+        (JsonValueKind.Array, JsonValueKind.Array) =>
+            Elements.Length == other.Elements.Length && Elements.Zip(other.Elements).All(pair => pair.First.HasSameState(pair.Second)),
+        _ => false,
+    };
+
     /// <summary>A struct has no identity, so each change of it counts as an assignment.</summary>
     public bool IsAssignedOver(Snapshot before) => !ReferenceEquals(instance, before.Instance);
 
