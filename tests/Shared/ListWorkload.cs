@@ -20,7 +20,7 @@ internal enum ListVerb
 
 /// <summary>One write of a <see cref="ListWorkload"/>.</summary>
 /// <param name="Verb">What it does.</param>
-/// <param name="Id">The element that it adds or changes.</param>
+/// <param name="Id">The element that it changes, or the first that it adds.</param>
 /// <param name="Mark">Shows in the element that the write has taken effect.</param>
 /// <param name="Operation">The request.</param>
 internal sealed record ListWrite(ListVerb Verb, int Id, long Mark, Operation Operation);
@@ -50,14 +50,21 @@ internal sealed class ListWorkload(Random random, bool resets, DocumentMutant mu
     /// <summary>The write of a client that has read this document.</summary>
     public ListWrite Next(JsonNode? read)
     {
-        var write = resets && (read is null || random.Next(8) == 0) ? new ListWrite(ListVerb.Reset, 0, 0, Reset(read)) : Change(read);
+        var isReset = resets && (read is null || random.Next(8) == 0);
+        var write = isReset ? new ListWrite(ListVerb.Reset, _lastId + 1, Mark: 0, Reset(read)) : Change(read);
         Writes.Add(write);
         return write;
     }
 
-    /// <summary>The attempts of an append can reach two rival objects. A change in one of them then loses to the other object.</summary>
-    public bool MayBeInTwoObjects(int id, Func<ListWrite, int> attemptsOf) =>
-        _replacesWhole && Writes.Exists(write => write.Verb <= ListVerb.Insert && id - write.Id is 0 or 1 && attemptsOf(write) > 1);
+    /// <summary>True if the write that has added an element may have taken effect in two rival documents.</summary>
+    /// <remarks>A change of the element in one of them loses to the replacement or the delete of that document.</remarks>
+    public bool MayBeInTwoObjects(int id, Func<ListWrite, int> effectsOf)
+    {
+        var adding = Writes.FindLast(write => write.Verb is ListVerb.Append or ListVerb.Insert or ListVerb.Reset && write.Id <= id);
+        return adding is { Operation: EditDocument { Root: DocumentStep.Enter } }
+            && (_replacesWhole || adding.Verb == ListVerb.Reset)
+            && effectsOf(adding) > 1;
+    }
 
     private static string TextOf(int id) => $"{{'id':{id},'n':0,'s':['first','second'],'t':{{'of':{id}}}}}";
 

@@ -54,8 +54,9 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
 
     private OperationError? Resolve(IReadOnlyList<ElementStep> steps, ElementFinder finder)
     {
-        foreach (var (selector, step) in steps)
+        foreach (var (selector, given) in steps)
         {
+            var step = given is Default { Then: Remove remove } ? remove : given;
             var found = finder.All(selector);
             if (found is [] && step is not Remove) return DocumentErrors.NoElement(_cursor.Path, selector);
 
@@ -105,7 +106,7 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
         foreach (var (element, step) in _steps)
         {
             await stager.Visit(_cursor.Path.Length);
-            if (step is Remove or Default { Then: Remove })
+            if (step is Remove)
             {
                 await RemoveAt(element.Part, isMarked: element.Append is null || !dropped.Contains(element.Append), element);
                 await RemoveAt(element.Part.Rank, isMarked: false, element);
@@ -137,7 +138,7 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
         return null;
     }
 
-    private bool IsRemoved(ArrayElement element) => _steps.GetValueOrDefault(element) is Remove or Default { Then: Remove };
+    private bool IsRemoved(ArrayElement element) => _steps.GetValueOrDefault(element) is Remove;
 
     /// <summary>An element that this write adds needs no owners, because its items arrive together.</summary>
     private IReadOnlyList<Creation> OwnersOf(ArrayElement? element) => element switch
