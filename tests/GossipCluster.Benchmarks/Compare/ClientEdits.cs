@@ -23,7 +23,8 @@ internal static class ClientEdits
 
     private static Func<string, CancellationToken, Task> Of(Uri[] nodes, string? token, int lines, Action<Order> edit)
     {
-        var documents = new GossipClusterClient(new GossipClusterClientOptions { Nodes = nodes, Token = token }).Documents;
+        var options = new GossipClusterClientOptions { Nodes = nodes, Token = token, RequestTimeout = TimeSpan.FromMinutes(1) };
+        var documents = new GossipClusterClient(options).Documents;
         var initial = new Order { Lines = [.. Enumerable.Range(1, lines).Select(id => new Line { Id = id })] };
         return async (key, cancel) =>
         {
