@@ -24,6 +24,11 @@ internal static class ClassReflection
         for (var next = type; next is not null && next != typeof(object); next = next.BaseType) yield return next;
     }
 
+    public static bool IsScalar(Type type) => type.IsValueType || type == typeof(string);
+
+    /// <summary>True for a type of .NET, to which an application cannot add a setter or an attribute.</summary>
+    public static bool IsOfFramework(Type type) => type.FullName?.StartsWith("System.", StringComparison.Ordinal) == true;
+
     public static Type[] InterfacesOf(Type type) => type.GetInterfaces();
 
     public static IEnumerable<FieldInfo> FieldsOf(Type type) => LineOf(type).SelectMany(one => one.GetFields(Own));

@@ -72,6 +72,20 @@ internal sealed class ClassSamples
             Varies(property, _byVariedArgument.Value[argument.AssociatedParameter!.Position].Concat(_bySeed.Value[SampleValues.UsualSeed]));
     }
 
+    /// <summary>True if the constructor changes even a value that it has made itself. Trimming or clamping does not.</summary>
+    public bool ConvertsAgain(JsonPropertyInfo property)
+    {
+        if (_constructor is null || property.AssociatedParameter is not { Position: var position }) return false;
+
+        var arguments = Array.ConvertAll(_constructor.GetParameters(), one => ArgumentOf(one, SampleValues.UsualSeed));
+        if (Construct() is not { } once || once.Equals(arguments[position])) return false;
+
+        arguments[position] = once;
+        return Construct() is { } twice && !twice.Equals(once);
+
+        object? Construct() => OrNull(() => property.Get!(_constructor.Invoke(arguments)));
+    }
+
     /// <summary>True if the same arguments give the same value of a member.</summary>
     public bool IsRepeatable(JsonPropertyInfo property) => _bySeed.Value.Any(group => SteadyTextOf(property, group) is not null);
 

@@ -29,21 +29,31 @@ internal sealed class ReadingContracts(DocumentJson json) : IJsonTypeInfoResolve
             else if (member.Access == MemberAccess.Setter) properties[i].Set = reader.Assign;
         }
 
+        foreach (var member in stored.Converted)
+        {
+            var name = ConvertedArguments.SecondNameOf(member);
+            properties.Add(TakingJson(options, type, name, (owner, value) => ConvertedArguments.Restore(member, owner, value)));
+        }
+
+        SetterEffects.Undo(contract, stored);
         return contract;
     }
 
     private static JsonPropertyInfo TakingJson(JsonPropertyInfo property, MemberReader reader)
     {
-        var taking = JsonMetadataServices.CreatePropertyInfo(property.Options, new JsonPropertyInfoValues<JsonElement>
-        {
-            IsProperty = true,
-            IsPublic = true,
-            DeclaringType = property.DeclaringType,
-            PropertyName = property.Name,
-            JsonPropertyName = property.Name,
-            Setter = reader.Read,
-        });
+        var taking = TakingJson(property.Options, property.DeclaringType, property.Name, reader.Read);
         taking.IsRequired = property.IsRequired;
         return taking;
     }
+
+    private static JsonPropertyInfo TakingJson(JsonSerializerOptions options, Type owner, string name, Action<object, JsonElement> read) =>
+        JsonMetadataServices.CreatePropertyInfo(options, new JsonPropertyInfoValues<JsonElement>
+        {
+            IsProperty = true,
+            IsPublic = true,
+            DeclaringType = owner,
+            PropertyName = name,
+            JsonPropertyName = name,
+            Setter = read,
+        });
 }

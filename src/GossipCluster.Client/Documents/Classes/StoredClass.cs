@@ -41,6 +41,12 @@ internal sealed class StoredClass
     /// <summary>Members that follow from the stored ones, so that an edit may correct their stored values.</summary>
     public StoredMember[] Recomputed => _recomputed.Value;
 
+    /// <summary>Members whose stored values the constructor would change.</summary>
+    public StoredMember[] Converted => field ??= Array.FindAll(Members, ConvertedArguments.IsConverted);
+
+    /// <summary>The only cure for a type that the application cannot change.</summary>
+    public string ConverterCure => $"{Contract.Type.Name} needs a converter. Give the member a [JsonConverter], or use another type.";
+
     public KeyValuePair<string, JsonNode>[] Discriminators { get; }
 
     /// <summary>A constructor without parameters that replaces the serializer's choice.</summary>
@@ -56,6 +62,12 @@ internal sealed class StoredClass
 
     /// <summary>Why no object can be created, with the cure; null if one can.</summary>
     public string? WhyNotCreatable()
+    {
+        var obstacle = FindObstacle();
+        return obstacle is not null && ClassReflection.IsOfFramework(Contract.Type) ? ConverterCure : obstacle;
+    }
+
+    private string? FindObstacle()
     {
         var name = Contract.Type.Name;
         if (Contract.Type.IsAbstract)

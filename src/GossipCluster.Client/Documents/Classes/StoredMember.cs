@@ -177,8 +177,6 @@ internal sealed class StoredMember
         ? !CollectionAccess.IsMutable(type) && IsValue(Contract.ElementType!)
         : IsValue(type);
 
-    private static bool IsValue(Type type) => IsScalar(type)
-        || (!type.IsAbstract && ClassReflection.FieldsOf(type).All(one => one.IsInitOnly && IsScalar(one.FieldType)));
-
-    private static bool IsScalar(Type type) => type.IsValueType || type == typeof(string);
+    private static bool IsValue(Type type) => ClassReflection.IsScalar(type)
+        || (!type.IsAbstract && ClassReflection.FieldsOf(type).All(one => one.IsInitOnly && ClassReflection.IsScalar(one.FieldType)));
 }

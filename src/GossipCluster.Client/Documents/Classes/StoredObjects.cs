@@ -33,6 +33,11 @@ internal sealed class StoredObjects(DocumentJson json)
             foreach (var name in UnwantedNamesOf(contract)) members.Remove(name);
             foreach (var name in LostInitializersOf(owner).Except(members.Select(member => member.Key), owner.Names).ToList())
                 members[name] = owner.Constants[name]?.DeepClone();
+            foreach (var member in owner.Converted)
+            {
+                var value = members.FirstOrDefault(one => owner.Names.Equals(one.Key, member.Name)).Value;
+                if (value is not null) members[ConvertedArguments.SecondNameOf(member)] = value.DeepClone();
+            }
         }
     }
 
@@ -89,7 +94,7 @@ internal sealed class StoredObjects(DocumentJson json)
         var owner = json.ClassOf(type);
         var subclasses = contract.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? [];
         var members = owner.Members.Where(member => !member.IsComputed && member.Contract.Kind != JsonTypeInfoKind.None);
-        return UnwantedNamesOf(contract).Any() || LostInitializersOf(owner).Any()
+        return UnwantedNamesOf(contract).Any() || LostInitializersOf(owner).Any() || owner.Converted.Length > 0
             || members.Select(member => member.Contract.Type).Concat(subclasses).Any(part => NeedsPreparing(part, seen));
     }
 

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Collections.Immutable;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -19,7 +20,7 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         if (isBoxed && contract.Options.TryGetTypeInfo(value.GetType(), out var actual)) contract = actual;
 
         if (contract.Kind == JsonTypeInfoKind.Object && written is JsonObject members) CompleteObject(value, members, contract);
-        else if (contract.Kind != JsonTypeInfoKind.None) CompleteItems(value, written, contract.Options.GetTypeInfo(contract.ElementType!));
+        else if (contract.Kind != JsonTypeInfoKind.None) CompleteItems(value, written, contract);
     }
 
     /// <summary>The serializer's own error for an <see cref="ImmutableArray{T}"/> without a value does not name the member.</summary>
@@ -39,6 +40,9 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         }
     }
 
+    private static bool IsTuple(object value) =>
+        value is ITuple || ClassReflection.DefinitionOf(value.GetType()) == typeof(KeyValuePair<,>);
+
     private static bool IsScalar(JsonTypeInfo contract) => contract.Kind == JsonTypeInfoKind.None && contract.Type != typeof(object);
 
     /// <summary>True if an ignore condition has dropped a default value, and a read would give another.</summary>
@@ -51,8 +55,12 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
     private static bool IsInitial(StoredMember member, JsonNode? value) =>
         member.Owner.Constants.TryGetValue(member.Name, out var initial) && JsonNode.DeepEquals(initial, value);
 
-    private void CompleteItems(object collection, JsonNode written, JsonTypeInfo element)
+    private void CompleteItems(object collection, JsonNode written, JsonTypeInfo contract)
     {
+        if (CollectionLosses.Find(collection, written, contract.Type, json) is { } loss)
+            throw new NotSupportedException($"The {contract.Type.Name} at {PlaceOf(written)} would lose {loss}");
+
+        var element = contract.Options.GetTypeInfo(contract.ElementType!);
         if (IsScalar(element)) return;
 
         var pairs = (collection, written) switch
@@ -70,7 +78,19 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         if (!type.IsInstanceOfType(value)) return;
 
         var stored = json.ClassOf(type);
-        if (value.GetType() != type && declared.PolymorphismOptions is null) RequireNothingDropped(value.GetType(), stored, written);
+        try
+        {
+            if (value.GetType() != type && declared.PolymorphismOptions is null) RequireNothingDropped(value.GetType(), stored, written);
+            CompleteMembers(value, written, stored);
+        }
+        catch (NotSupportedException lost) when (ClassReflection.IsOfFramework(type) && !IsTuple(value))
+        {
+            throw new NotSupportedException($"The value at {PlaceOf(written)} cannot be read back. {stored.ConverterCure}", lost);
+        }
+    }
+
+    private void CompleteMembers(object value, JsonObject written, StoredClass stored)
+    {
         foreach (var (name, discriminator) in stored.Discriminators)
         {
             if (!written.ContainsKey(name)) written.Insert(0, name, discriminator.DeepClone());
