@@ -75,7 +75,8 @@ public sealed class GossipClusterException : Exception
     /// True if the key did not meet the condition or guard of a write, and nothing was changed.
     /// False if an earlier attempt may still take effect.
     /// </summary>
-    public bool IsConditionFailed => Title is Problem.ConditionFailed or Problem.GuardFailed or Problem.LocalGuardFailed && !MayHaveBeenApplied;
+    public bool IsConditionFailed =>
+        Title is Problem.ConditionFailed or Problem.GuardFailed or Problem.LocalGuardFailed && !MayHaveBeenApplied;
 
     internal bool IsRead { get; init; }
 

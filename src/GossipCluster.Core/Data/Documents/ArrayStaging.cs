@@ -15,7 +15,7 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
     private readonly OrderedDictionary<ArrayElement, DocumentStep> _steps = [];
 
     // The owners of edits in the array's own text.
-    private IReadOnlyList<Creation> _versions = [];
+    private List<Creation> _versions = [];
 
     public async Sliced<OperationError?> Change(OnElements step)
     {

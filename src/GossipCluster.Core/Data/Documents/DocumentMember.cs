@@ -29,7 +29,7 @@ internal static class DocumentMember
         return winner;
     }
 
-    /// <summary>Moves the cursor along a path, as long as that leads through objects with markers. Returns how many names it took.</summary>
+    /// <summary>Moves the cursor along a path, through objects with markers. Returns how many names it took.</summary>
     public static int EnterObjects(KeyCursor cursor, IReadOnlyList<ReadOnlyMemory<byte>> path)
     {
         var depth = 0;

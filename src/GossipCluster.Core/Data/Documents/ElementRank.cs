@@ -4,7 +4,7 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Documents;
 
 /// <summary>The numbers by which an element is sorted. They are compared one by one, like the numbers of a section in a book.</summary>
-/// <remarks>A new rank counts on from a neighbor. So a series of inserts at one point makes a number greater, not the rank longer.</remarks>
+/// <remarks>A new rank counts on from a neighbor. So many inserts at one point make a number greater, not the rank longer.</remarks>
 internal static class ElementRank
 {
     public static Comparer<long[]> Order { get; } = Comparer<long[]>.Create((one, other) => one.AsSpan().SequenceCompareTo(other));
@@ -21,7 +21,7 @@ internal static class ElementRank
 
     /// <summary>Numbers such that every rank which begins with them is between two others; null if those are equal.</summary>
     /// <param name="lower">Empty at the front.</param>
-    /// <param name="upper">Empty at the end. The result then has the first number of <paramref name="lower"/>, so appends follow it.</param>
+    /// <param name="upper">Empty at the end. The result then keeps the first number of the lower rank, so appends follow it.</param>
     public static long[]? Between(long[] lower, long[] upper)
     {
         if (upper.Length == 0) return lower.Length == 0 ? [0] : Above(lower, kept: 1);

@@ -37,7 +37,9 @@ internal readonly record struct TextPart(ulong Id, bool IsHeld, bool IsRank = fa
 
     /// <summary>The part that begins at this node of a path; null if none does.</summary>
     public static TextPart? At(ReadOnlySpan<byte> path, int node) =>
-        path[node..] is [ItemPath.Field, (byte)DataType.Document, NameBytes, .. { Length: >= NameBytes } rest] ? Of(rest[..NameBytes]) : null;
+        path[node..] is [ItemPath.Field, (byte)DataType.Document, NameBytes, .. { Length: >= NameBytes } rest]
+            ? Of(rest[..NameBytes])
+            : null;
 
     /// <summary>All defaults of an object have one id, so that the first edits of several clients merge.</summary>
     public static TextPart OfObject(MemberVersion version) =>

@@ -5,7 +5,7 @@ using static GossipCluster.Core.Data.Documents.DocumentStep;
 namespace GossipCluster.Core.Data.Documents;
 
 /// <summary>Stages steps on and inside an <see cref="EditedText"/> at the cursor (docs/design.md#0084).</summary>
-/// <remarks>Inside a text there are no markers: every new object is a text too. Each item names the items with its text as owners.</remarks>
+/// <remarks>Inside a text there are no markers: every new object is a text too. The items with that text are the owners.</remarks>
 internal sealed class TextStaging(OperationStager stager)
 {
     private static readonly Set EmptyObject = new("{}"u8.ToArray());
