@@ -30,7 +30,25 @@ internal sealed partial class Candidate
         return Invariant($"{Name}: an edit of one of 1,000 elements takes {watch.Elapsed.TotalMilliseconds / ElementEdits:0.0} ms. ")
             + Invariant($"The client sends {(relay.RequestByteCount - requested) / ElementEdits:N0} bytes, with its read and headers. ")
             + Invariant($"All nodes together send each other {(afterEdits - sent) / ElementEdits:N0} bytes, ")
-            + Invariant($"and {idle / ElementEdits:N0} in the same time without edits.");
+            + Invariant($"and {idle / ElementEdits:N0} in the same time without edits.")
+            + await WriteElementsAsync(cancel);
+    }
+
+    /// <summary>The same change over HTTP, without a read. Returns nothing for a version that refuses it.</summary>
+    private async Task<string> WriteElementsAsync(CancellationToken cancel)
+    {
+        var address = new Uri("/types/documents/buckets/edits/datatypes/long", UriKind.Relative);
+        var before = (await ReadSocketsAsync(cancel)).Sum();
+        for (var id = 1; id <= ElementEdits; id++)
+        {
+            var edit = Invariant($$$"""{"set":{"/lines/~={\"id\":{{{id}}}}/quantity":7}}""");
+            using var body = new StringContent(edit, encoding: null, "application/json");
+            using var response = await _clients[id % _clients.Length].PostAsync(address, body, cancel);
+            if (!response.IsSuccessStatusCode) return string.Empty;
+        }
+
+        var sent = (await ReadSocketsAsync(cancel)).Sum() - before;
+        return Invariant($" For a write without a read or a guard, they send {sent / ElementEdits:N0} bytes.");
     }
 
     /// <summary>Each connection has its own keys, so no edit has a conflict.</summary>
