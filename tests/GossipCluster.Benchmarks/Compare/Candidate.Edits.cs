@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using GossipCluster.MultiNode.TestKit;
 using static System.FormattableString;
 
@@ -44,7 +45,8 @@ internal sealed partial class Candidate
             var edit = Invariant($$$"""{"set":{"/lines/~={\"id\":{{{id}}}}/quantity":7}}""");
             using var body = new StringContent(edit, encoding: null, "application/json");
             using var response = await _clients[id % _clients.Length].PostAsync(address, body, cancel);
-            if (!response.IsSuccessStatusCode) return string.Empty;
+            if (response.StatusCode == HttpStatusCode.BadRequest) return string.Empty;
+            if (!response.IsSuccessStatusCode) throw new InvalidOperationException(await response.Content.ReadAsStringAsync(cancel));
         }
 
         var sent = (await ReadSocketsAsync(cancel)).Sum() - before;
