@@ -1,3 +1,4 @@
+using GossipCluster.Client;
 using GossipCluster.Commands;
 using GossipCluster.MultiNode.TestKit;
 
@@ -28,7 +29,7 @@ public sealed class FullRingSpec : ClusterTest
         await Operator.WaitSettledAsync([.. cluster], 4, Patience, Cancel);
         var registers = cluster[0].Client.Registers;
         var value = new string('x', ValueBytes);
-        for (var key = 0; key < Values; key++) await registers.AssignAsync("pages", $"{key}", value, cancel: Cancel);
+        foreach (var key in Enumerable.Range(0, Values)) await Eventually.TrueAsync(cancel => TryFillAsync(key, cancel), Patience, Cancel);
 
         await WaitUntilSaysAsync("no-room-for-removal", "doctor", "--quick", "--output", "json");
         var leave = await GossipCli.RunAsync(cluster[0], ["cluster", "leave", "n4", "--if-fits"], Cancel);
@@ -43,6 +44,20 @@ public sealed class FullRingSpec : ClusterTest
         for (var key = 0; key < Values; key += 2)
             await cluster[0].Client.DeleteAsync(new("registers", "pages", $"{key}"), cancel: Cancel);
         await Operator.WaitSettledAsync([.. cluster.Take(3)], 3, Patience, Cancel);
+
+        // The values nearly fill the nodes, so a node may refuse one until it has freed the memory of earlier requests.
+        async Task<string?> TryFillAsync(int key, CancellationToken cancel)
+        {
+            try
+            {
+                await registers.AssignAsync("pages", $"{key}", value, cancel: cancel);
+                return null;
+            }
+            catch (GossipClusterException refused) when (refused.Message.Contains("enough memory", StringComparison.Ordinal))
+            {
+                return refused.Message;
+            }
+        }
 
         Task WaitUntilSaysAsync(string expected, params string[] command) => Eventually.TrueAsync(
             async cancel =>
