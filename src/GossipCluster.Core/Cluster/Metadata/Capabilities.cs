@@ -17,6 +17,9 @@ public enum Capability : byte
 
     /// <summary>Reads edits of elements and whole objects, decimal increments, and guards that do not decide.</summary>
     Elements = 37,
+
+    /// <summary>Has indexes on several members, searches with conditions, unique values and numbers.</summary>
+    Searches = 38,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -32,7 +35,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
-        "offline-copies", "time-spellings", "purging", "index-entries", "elements",
+        "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches",
     ];
 
     /// <summary>All capabilities of this version.</summary>
