@@ -23,6 +23,13 @@ using GossipCluster.Benchmarks.Offline;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-couchdb --help     documents and queries beside CouchDB
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-pouchdb --help     syncs of offline copies beside PouchDB
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- devices --help            time until waiting devices see a change
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-postgres --help    documents and queries beside PostgreSQL
+if (args is ["beside-postgres", .. var besidePostgres])
+{
+    Environment.ExitCode = await GossipCluster.Benchmarks.BesidePostgres.PostgresBenchmark.RunAsync(besidePostgres);
+    return;
+}
+
 if (args is ["beside-pouchdb", .. var pouch])
 {
     Environment.ExitCode = await PouchBenchmark.RunAsync(pouch);

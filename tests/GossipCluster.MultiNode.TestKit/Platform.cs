@@ -157,6 +157,32 @@ public static class Platform
         return File.Exists(file) ? File.ReadAllText(file) : string.Empty;
     }
 
+    /// <summary>The CPU time of a process and its children, including those that have ended.</summary>
+    public static TimeSpan CpuTimeWithChildren(int processId)
+    {
+        RequireLinux("the children of another process");
+        var id = processId.ToString(CultureInfo.InvariantCulture);
+        var hundredths = 0L;
+        foreach (var process in new DirectoryInfo("/proc").EnumerateDirectories().Where(folder => char.IsAsciiDigit(folder.Name[0])))
+        {
+            try
+            {
+                // After the name come the state and the parent, and later the user and system times of itself and of ended children.
+                var status = File.ReadAllText($"{process.FullName}/stat");
+                var fields = status[(status.LastIndexOf(')') + 2)..].Split(' ');
+                if (process.Name != id && fields[1] != id) continue;
+
+                hundredths += fields[11..15].Sum(time => long.Parse(time, CultureInfo.InvariantCulture));
+            }
+            catch (IOException)
+            {
+                // The process has just ended.
+            }
+        }
+
+        return TimeSpan.FromMilliseconds(10 * hundredths);
+    }
+
     /// <summary>The number of sockets that a process has open.</summary>
     public static int SocketsOf(int processId)
     {

@@ -50,18 +50,18 @@ internal static class Rounds
             return count;
         }));
         var sample = new Sample(counts.Sum() / watch.Elapsed.TotalSeconds, (load.Store.Cpu - cpu).TotalMicroseconds / counts.Sum());
-        await RestAsync(load.Store);
+        await RestAsync(() => load.Store.Cpu);
         return sample;
     }
 
     /// <summary>Work that a round leaves behind, such as compiling or compacting, must not slow the round of another store.</summary>
-    private static async Task RestAsync(DocumentStore store)
+    public static async Task RestAsync(Func<TimeSpan> cpu)
     {
         for (var checks = 0; checks < 50; checks++)
         {
-            var before = store.Cpu;
+            var before = cpu();
             await Task.Delay(RestCheck);
-            if (store.Cpu - before < RestCheck / 2) return;
+            if (cpu() - before < RestCheck / 2) return;
         }
     }
 
