@@ -59,6 +59,20 @@ internal readonly ref struct DocumentItem
 
     public static uint StampOf(UInt128 write) => unchecked((uint)XxHash3.HashToUInt64(MemoryMarshal.AsBytes<UInt128>([write])));
 
+    /// <summary>The <see cref="Text"/> of a valid payload. Most have neither a count nor owners, so only the time is skipped.</summary>
+    public static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> payload)
+    {
+        var rest = WriteId.Skip(payload);
+        if (rest is not [Plain, ..]) return new DocumentItem(payload).Text;
+
+        for (var i = 1; i < rest.Length; i++)
+        {
+            if (rest[i] < 0x80) return rest[(i + 1)..];
+        }
+
+        return default;
+    }
+
     public static bool IsValid(byte node, ReadOnlySpan<byte> payload)
     {
         var item = new DocumentItem(payload);

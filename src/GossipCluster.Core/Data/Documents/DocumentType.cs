@@ -14,6 +14,8 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
 
     public override bool IsPacked => true;
 
+    public override int ReadAtOnceBytesMax => 8 << 10;
+
     public override bool HasParts => true;
 
     public override bool HasIncrements => true;
@@ -35,6 +37,9 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
         limits.IsForReplacement ? limits.OperationBytesMax : limits.RegisterBytesMax;
 
     public override ValueBuilder NewValue() => new DocumentBuilder();
+
+    public override DataValue? TryReadAtOnce(ReadOnlySpan<ItemView> items, ReplicaTable table, KeyNotes? notes) =>
+        SmallDocument.TryRead(items, table, notes);
 
     public override Operation ReadOperation(ref WireReader reader, int depth) => DocumentWire.Read(ref reader);
 

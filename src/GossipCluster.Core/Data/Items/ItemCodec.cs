@@ -10,6 +10,9 @@ internal static class ItemCodec
     /// <summary>The most bytes that the lengths and the dot of an item take.</summary>
     public const int OverheadBytesMax = 18;
 
+    [field: ThreadStatic]
+    private static WireWriter Scratch => field ??= new WireWriter(ItemTree.PackedLeafBytesMax);
+
     /// <summary>Writes the items. Pauses only inside a key that is larger than a slice.</summary>
     public static Sliced Write(WireWriter writer, ItemTree tree, LocalIds ids, Slicer slicer)
     {
@@ -22,6 +25,12 @@ internal static class ItemCodec
     /// <summary>Reads items, with the current names of their dots. If the input is malformed, the result is incomplete and the cursor has the error.</summary>
     public static async Sliced<ItemTree> Read(WireCursor input, int[] slots, ReplicaTable table, KeyEditor editor, Slicer slicer)
     {
+        if (TryReadLastLeaf(input, slots, table) is { } leaf)
+        {
+            await slicer.Visit(leaf.ByteCount);
+            return leaf;
+        }
+
         editor.Start(ItemTree.Empty, slicer);
         var (left, last) = (-1, default(ItemEdit));
         while (left != 0 && input.Error is null)
@@ -72,6 +81,17 @@ internal static class ItemCodec
         writer.WriteCount(ids.IndexOf(item.Slot));
         writer.WriteVarint((ulong)item.Counter);
         writer.WritePrefixed(item.StoredPayload.Span);
+    }
+
+    /// <summary>Tries only near the end of the input, as in the answer to a read. A failed try would read a large key twice.</summary>
+    private static ItemTree? TryReadLastLeaf(WireCursor input, int[] slots, ReplicaTable table)
+    {
+        var reader = input.Open();
+        if (input.Error is not null || reader.Remaining > ItemTree.PackedLeafBytesMax) return null;
+
+        var leaf = TryReadLeaf(ref reader, slots, table, Scratch);
+        if (leaf is not null) input.Save(ref reader);
+        return leaf;
     }
 
     private static async Sliced WriteInSlices(WireWriter writer, ItemTree tree, LocalIds ids, Slicer slicer)

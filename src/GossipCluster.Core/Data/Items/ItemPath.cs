@@ -38,8 +38,10 @@ internal static class ItemPath
 
     private const byte TimedBit = 0x80;
 
+    private static readonly bool[] Types = [.. Enumerable.Range(0, byte.MaxValue + 1).Select(number => Enum.IsDefined((DataType)number))];
+
     /// <summary>True if this version knows the data type.</summary>
-    public static bool IsType(byte value) => Enum.IsDefined((DataType)value);
+    public static bool IsType(byte value) => Types[value];
 
     /// <summary>Returns true if a replica of this version can have written the path and payload. Anything else is kept out of a replica's state.</summary>
     public static bool IsValid(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)

@@ -46,6 +46,9 @@ internal readonly struct ItemTree
     {
         get
         {
+            // The length of a short path takes one byte.
+            if (_root is byte[] and [< 0x80, var root, ..]) return root;
+
             var items = GetEnumerator();
             items.MoveNext();
             return items.Current.Path[0];
@@ -109,7 +112,19 @@ internal readonly struct ItemTree
     public bool AnyAt(ReadOnlySpan<byte> path) => At(path).MoveNext();
 
     /// <summary>The second byte of the last path that begins with <see cref="RootByte"/>. Notes and records come last.</summary>
-    public byte LastNodeBelow(byte root) => PathBefore([root, byte.MaxValue])[1];
+    public byte LastNodeBelow(byte root)
+    {
+        if (_root is not byte[] leaf) return PathBefore([root, byte.MaxValue])[1];
+
+        byte node = 0;
+        for (var offset = 0; offset < leaf.Length;)
+        {
+            var path = ItemView.Skip(leaf, ref offset);
+            if (path[0] == root) node = path[1];
+        }
+
+        return node;
+    }
 
     /// <summary>The greatest path that is less than this one; empty if there is none. O(log n).</summary>
     public ReadOnlySpan<byte> PathBefore(scoped ReadOnlySpan<byte> path)
@@ -164,7 +179,7 @@ internal readonly struct ItemTree
         IdTally.Of(this, pathFrom, pathTo, table).Sum;
 
     /// <summary>True if both are the same tree in memory, or equal single leaves. If false, the items may still be the same.</summary>
-    /// <remarks>Each read of a packed key makes a new leaf.</remarks>
+    /// <remarks>A read of a packed key can make a new leaf.</remarks>
     public bool IsSameAs(ItemTree other) => ReferenceEquals(_root, other._root)
         || (_root is byte[] { Length: <= PackedLeafBytesMax } leaf && other._root is byte[] bytes && leaf.AsSpan().SequenceEqual(bytes));
 
@@ -289,6 +304,7 @@ internal readonly struct ItemTree
             _match = match;
             while (root is Branch branch) root = branch.Children[branch.FirstFor(path)];
             _leaf = (byte[]?)root;
+            if (_leaf is not null && path.Length >= 2) _next = OffsetOfNode(_leaf, path[0], path[1]);
         }
 
         public readonly Enumerator GetEnumerator() => this;
@@ -316,6 +332,18 @@ internal readonly struct ItemTree
             }
 
             return false;
+        }
+
+        /// <summary>Skips the items that two bytes show to be less. Most searches are for notes, which follow the whole value.</summary>
+        private static int OffsetOfNode(byte[] leaf, byte root, byte node)
+        {
+            for (var offset = 0; offset < leaf.Length;)
+            {
+                var start = offset;
+                if (ItemView.Skip(leaf, ref offset) is not [var first, var second, ..] || first != root || second >= node) return start;
+            }
+
+            return leaf.Length;
         }
 
         private void Descend(object node, bool leftmost)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
@@ -48,6 +49,20 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
         offset += payloadLength;
     }
 
+    /// <summary>Like <see cref="Read"/>, but returns only the path.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static ReadOnlySpan<byte> Skip(byte[] leaf, scoped ref int offset)
+    {
+        var pathLength = (int)ReadVarint(leaf, ref offset);
+        var path = leaf.AsSpan(offset, pathLength);
+        offset += pathLength;
+        ReadVarint(leaf, ref offset);
+        ReadVarint(leaf, ref offset);
+        var payloadLength = (int)ReadVarint(leaf, ref offset);
+        offset += payloadLength;
+        return path;
+    }
+
     /// <summary>Appends an item to a leaf.</summary>
     public static void Write(WireWriter leaf, ReadOnlySpan<byte> path, int slot, long counter, ReadOnlySpan<byte> payload)
     {
@@ -66,6 +81,7 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
     }
 
     /// <summary>Reads a varint that is known to be valid.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong ReadVarint(byte[] leaf, ref int offset)
     {
         ulong value = leaf[offset++];

@@ -16,6 +16,10 @@ internal static class PackedLeaf
     private const int RecentCount = 4;
     private const int SharedBytesMax = byte.MaxValue / RecentCount;
 
+    // A request looks its key up several times. Neither array ever changes.
+    [ThreadStatic]
+    private static (byte[]? Packed, byte[]? Leaf) _lastUnpacked;
+
     [field: ThreadStatic]
     private static WireWriter Scratch => field ??= new WireWriter(ItemTree.PackedLeafBytesMax);
 
@@ -27,7 +31,14 @@ internal static class PackedLeaf
             ? new ItemTree(Pack(leaf))
             : tree;
 
-    public static ItemTree Unpack(ItemTree kept) => Is(kept) ? new ItemTree(Unpack((byte[])kept.Root!)) : kept;
+    public static ItemTree Unpack(ItemTree kept)
+    {
+        if (kept.Root is not (byte[] packed and [0, ..])) return kept;
+
+        ref var last = ref _lastUnpacked;
+        if (last.Packed != packed) last = (packed, Unpack(packed));
+        return new ItemTree(last.Leaf);
+    }
 
     /// <summary>The size of the items, unpacked.</summary>
     public static int ItemBytesOf(ItemTree kept)
@@ -89,7 +100,8 @@ internal static class PackedLeaf
     private static ReadOnlySpan<byte> ReadHead(byte[] bytes, scoped ref int offset, out int payloadLength)
     {
         var start = offset;
-        ItemView.ReadPrefixed(bytes, ref offset);
+        var pathLength = (int)ItemView.ReadVarint(bytes, ref offset);
+        offset += pathLength;
         ItemView.ReadVarint(bytes, ref offset);
         ItemView.ReadVarint(bytes, ref offset);
         payloadLength = (int)ItemView.ReadVarint(bytes, ref offset);

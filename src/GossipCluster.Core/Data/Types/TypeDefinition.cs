@@ -33,10 +33,16 @@ internal abstract class TypeDefinition(DataType type) : ItemLayout(type)
     /// <summary>Null if every item that no note hides is a part of the value.</summary>
     public virtual ISweeper? Sweeper => null;
 
+    /// <summary>The largest key for <see cref="TryReadAtOnce"/>.</summary>
+    public virtual int ReadAtOnceBytesMax => 0;
+
     public static new TypeDefinition Of(DataType type) => ByNumber[(byte)type] ?? throw new UnreachableException($"No type {type}.");
 
     /// <summary>Creates an empty value builder.</summary>
     public abstract ValueBuilder NewValue();
+
+    /// <summary>A faster way to the value of a small key, from all items that count. Null if the builder must compute it.</summary>
+    public virtual DataValue? TryReadAtOnce(ReadOnlySpan<ItemView> items, ReplicaTable table, KeyNotes? notes) => null;
 
     /// <summary>Reads what <see cref="Operation.Write"/> wrote. The result is void if the reader has failed.</summary>
     public abstract Operation ReadOperation(ref WireReader reader, int depth);

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 
@@ -6,6 +7,9 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>Computes the value of a key from its live items, in one pass.</summary>
 internal static class ValueReader
 {
+    [field: ThreadStatic]
+    private static List<ItemView> Scratch => field ??= [];
+
     /// <summary>Returns the value; null if the key does not exist: no item is live, or only notes about removes and repeated writes.</summary>
     /// <param name="tree">The items of the key.</param>
     /// <param name="table">The replica ids of the slots.</param>
@@ -13,6 +17,7 @@ internal static class ValueReader
     public static DataValue? Read(ItemTree tree, ReplicaTable table, long now)
     {
         if (tree.IsEmpty) return null;
+        if (TryReadAtOnce(tree, table, now) is { } small) return small;
         if (tree.Root is not ItemTree.Branch)
             return Read(tree, table, now, ItemPath.IsTimed(tree.RootByte) ? KeyNotes.Of(tree, table, now) : null);
 
@@ -59,6 +64,37 @@ internal static class ValueReader
     public static DateTimeOffset? TimeOfEnd(ItemTree tree, ReplicaTable table, long now) =>
         EndOf(tree, table, now) is > 0 and < Lifespan.Never and var end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : null;
 
+    private static DataValue? TryReadAtOnce(ItemTree tree, ReplicaTable table, long now)
+    {
+        var root = tree.RootByte;
+        var type = TypeDefinition.Of(ItemPath.TypeOf(root));
+        if (tree.ByteCount > type.ReadAtOnceBytesMax) return null;
+
+        var items = Scratch;
+        KeyNotes? notes = null;
+        if (ItemPath.IsTimed(root) || !CollectUntilNotes(tree, root, notes: null, items))
+        {
+            notes = KeyNotes.Of(tree, table, now);
+            CollectUntilNotes(tree, root, notes, items);
+        }
+
+        return type.TryReadAtOnce(CollectionsMarshal.AsSpan(items), table, notes);
+    }
+
+    /// <summary>Fills a list with the items of the value that count. Returns false if other items follow them.</summary>
+    private static bool CollectUntilNotes(ItemTree tree, byte root, KeyNotes? notes, List<ItemView> items)
+    {
+        items.Clear();
+        foreach (ref readonly var item in tree)
+        {
+            var path = item.Path;
+            if (path[0] != root || !ItemPath.IsOfValue(path)) return false;
+            if (Counts(item, notes)) items.Add(item);
+        }
+
+        return true;
+    }
+
     private static DataValue? Read(ItemTree tree, ReplicaTable table, long now, KeyNotes? notes)
     {
         ValueBuilder? value = null;
@@ -79,10 +115,15 @@ internal static class ValueReader
     /// <summary>Adds an item to the value, unless it is a note or a note hides it.</summary>
     public static void Take(in ItemView item, ReplicaTable table, KeyNotes? notes, ref ValueBuilder? value)
     {
-        if (notes is not null && notes.Has(item)) return;
-        if (item.Payload.IsEmpty && ItemPath.IsNote(item.Path, item.Payload) && !IsOfRegister(item)) return;
+        if (!Counts(item, notes)) return;
         value ??= TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).NewValue();
         value.Take(item.Path[1..], item, table, notes);
+    }
+
+    private static bool Counts(in ItemView item, KeyNotes? notes)
+    {
+        if (notes is not null && notes.Has(item)) return false;
+        return !item.Payload.IsEmpty || !ItemPath.IsNote(item.Path, item.Payload) || IsOfRegister(item);
     }
 
     private static bool IsOfRegister(in ItemView item)

@@ -64,7 +64,7 @@ internal static class WriteReplies
     {
         var reader = new KeyReader();
         await reader.Join(state, DotSet.Empty, slicer);
-        await reader.Scan(slicer);
+        if (state.Bytes.Length > slicer.SliceBytes) await reader.Scan(slicer);
         return reader;
     }
 

@@ -33,7 +33,22 @@ internal sealed class DocumentCopies
     /// <summary>The document, with ' in place of ".</summary>
     public static string TextAt(Replica replica) => replica.Value(Order).Replace('"', '\'');
 
-    public static void Deliver(Replica to, params Delta[] deltas) => TestReplicas.Feed(to, deltas.Select(delta => delta.ToRecord()));
+    public static void Deliver(Replica to, params Delta[] deltas)
+    {
+        TestReplicas.Feed(to, deltas.Select(delta => delta.ToRecord()));
+        AssertReadsAsBuilt(to);
+    }
+
+    /// <summary>A small document is read without the builder. Both ways must give the same bytes, or the ETag would change.</summary>
+    public static void AssertReadsAsBuilt(Replica replica)
+    {
+        var tree = replica.Durable.TreeOf(Order);
+        if (tree.IsEmpty || tree.ByteCount > TypeDefinition.Of(DataType.Document).ReadAtOnceBytesMax) return;
+
+        var walk = new ValueWalk(tree, replica.Table, KeyNotes.Of(tree, replica.Table, replica.Now()));
+        walk.Run(Slicer.Unlimited).GetResult();
+        Assert.Equal(Show.Of(ValueReader.ValueOf(walk.Value)), Show.Of(ValueReader.Read(tree, replica.Table, replica.Now())));
+    }
 
     public static void Sweep(Replica replica)
     {
@@ -48,6 +63,7 @@ internal sealed class DocumentCopies
         Now += TimeSpan.FromMilliseconds(1);
         var result = at.Stage(DataType.Document, Order, operation, new WriteContext(Now, Id: id, TimeToLive: life));
         at.CommitAll();
+        AssertReadsAsBuilt(at);
         return result;
     }
 

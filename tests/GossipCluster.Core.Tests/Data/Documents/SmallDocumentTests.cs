@@ -1,0 +1,50 @@
+using System.Text.Json.Nodes;
+using CsCheck;
+using GossipCluster.Core.Data.Types;
+using static GossipCluster.Core.Tests.Data.Documents.DocumentCopies;
+
+namespace GossipCluster.Core.Tests.Data.Documents;
+
+/// <summary><see cref="DocumentCopies"/> also compares both ways to read after each write and delivery of all other tests.</summary>
+public sealed class SmallDocumentTests
+{
+    private static readonly string[] NameParts = ["a", "b", "aaaa", "\0", "\"", "é", "😀", new('n', 70)];
+
+    [Fact]
+    public void Any_names_get_the_order_and_the_escapes_of_the_builder() => Property.ForAll(Gen.Int, times: 200, law: seed =>
+    {
+        var copies = new DocumentCopies();
+        var document = RandomObject(new Random(seed), depth: 0);
+
+        copies.Write(copies.A, DocumentSteps.Put(document.ToJsonString()), seed % 2 == 0 ? copies.NewId() : null);
+
+        AssertReadsAsBuilt(copies.A);
+        Assert.True(JsonNode.DeepEquals(document, DocumentSteps.NodeOf(copies.A.Read(Order))));
+    });
+
+    [Fact]
+    public void A_read_allocates_little_more_than_the_text()
+    {
+        var copies = new DocumentCopies();
+        var json = $"{{{string.Join(',', Enumerable.Range(0, 20).Select(number => $"'member{number}':'some text of it'"))}}}";
+        copies.Write(copies.A, DocumentSteps.Put(json));
+        copies.A.Read(Order);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        copies.A.Read(Order);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, json.Length, 2 * json.Length);
+    }
+
+    private static JsonObject RandomObject(Random random, int depth)
+    {
+        var members = new JsonObject();
+        for (var left = random.Next(12); left > 0; left--)
+        {
+            var name = string.Concat(random.GetItems(NameParts, random.Next(4)));
+            members[name] = depth < 2 && random.Next(5) == 0 ? RandomObject(random, depth + 1) : random.Next();
+        }
+
+        return members;
+    }
+}
