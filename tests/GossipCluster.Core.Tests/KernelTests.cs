@@ -14,7 +14,7 @@ public sealed class KernelTests
     [
         "Slicing", "Wire", "Causality",
         "Cluster.Placement", "Cluster.Metadata", "Cluster.Membership", "Cluster.Dissemination", "Cluster.Detection",
-        "Data.Items", "Paxos", "Data.Types", "Data.Replicas", "Data.Indexes",
+        "Data.Items", "Paxos", "Data.Types", "Data.Replicas", "Data.Indexes", "Data.Queries",
         "Shards.Rounds", "Shards.Replication", "Shards.Coordination", "Shards.Feeds", "Shards.Invariants", "Shards.Audit",
         "Shards.Hosting", "Shards.Regions", "Shards.AntiEntropy", "Shards.Voters", "Shards.Requests", "Shards.Consensus",
         "Shards.Watching", "Shards.Upkeep",

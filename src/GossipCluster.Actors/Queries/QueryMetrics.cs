@@ -16,7 +16,7 @@ internal static class QueryMetrics
 
     private static readonly Tally Results = new(Meter, "gossipcluster.store.query.results", "{key}", "Keys that queries have returned.");
 
-    public static void Ended(QueryReply reply, int readCount, TimeSpan took)
+    public static void Ended(QueryReply reply, long readCount, TimeSpan took)
     {
         var outcome = reply switch
         {

@@ -1,40 +1,56 @@
 using System.Diagnostics;
 using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Queries;
 
-/// <summary>Carries out the steps of a <see cref="PageCoordination"/>. It is no part of a shard, because a query needs them all.</summary>
+/// <summary>Carries out the steps of a <see cref="QueryCoordination"/>. It is no part of a shard, because a query needs them all.</summary>
 /// <param name="scanAll">Passes a scan to all shards. Returns null if one has stopped.</param>
-internal sealed class QueryRunner(Func<QueryStep.Scan, Task<ScanResult[]?>> scanAll)
+/// <param name="search">Passes a search to its shard. Returns null if that has stopped.</param>
+/// <param name="decide">Runs a command.</param>
+internal sealed class QueryRunner(
+    Func<QueryStep.Scan, Task<ScanResult[]?>> scanAll, Func<SearchOrder, TimeSpan, Task<Findings?>> search,
+    Func<WriteCommand, ValueTask<WriteReply>> decide)
 {
     public async Task<QueryReply> RunAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel)
     {
         var startedAt = Stopwatch.GetTimestamp();
-        var page = new PageCoordination(query, IndexRules.Default);
+        var coordination = new QueryCoordination(query, IndexRules.Default);
         QueryReply? reply = null;
         while (reply is null)
         {
             cancel.ThrowIfCancellationRequested();
-            reply = await RunAsync(page, page.Next(Stopwatch.GetElapsedTime(startedAt)), read);
+            var step = coordination.Next(Stopwatch.GetElapsedTime(startedAt));
+            reply = await RunAsync(coordination.Strategy, step, read);
         }
 
-        QueryMetrics.Ended(reply, page.ReadCount, Stopwatch.GetElapsedTime(startedAt));
+        QueryMetrics.Ended(reply, coordination.Cost.Reads, Stopwatch.GetElapsedTime(startedAt));
         return reply;
     }
 
     /// <summary>Returns null if the query goes on.</summary>
-    private async Task<QueryReply?> RunAsync(PageCoordination page, QueryStep step, Func<ReadCommand, ValueTask<ReadReply>> read)
+    private async ValueTask<QueryReply?> RunAsync(QueryStrategy strategy, QueryStep step, Func<ReadCommand, ValueTask<ReadReply>> read)
     {
         switch (step)
         {
             case QueryStep.Scan scan:
                 if (await scanAll(scan) is not { } results) return QueryFailures.Unavailable;
-                page.Scanned(results);
+                strategy.Scanned(results);
                 return null;
             case QueryStep.Read reads:
-                page.Read(await Task.WhenAll(reads.Commands.Select(command => read(command).AsTask())));
+                strategy.Read(await Task.WhenAll(reads.Commands.Select(command => read(command).AsTask())));
+                return null;
+            case QueryStep.Search searches:
+                var found = await Task.WhenAll(searches.Orders.Select(order => search(order, searches.Timeout)));
+                strategy.Searched(Array.ConvertAll(found, findings => findings ?? Findings.NotReady));
+                return null;
+            case QueryStep.Decide decision:
+                strategy.Decided(await decide(decision.Command));
+                return null;
+            case QueryStep.Pause pause:
+                await Task.Delay(pause.Time);
                 return null;
             case QueryStep.Answer answer:
                 return answer.Reply;

@@ -6,6 +6,7 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Queries;
 using GossipCluster.Actors.Shards;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
@@ -32,7 +33,8 @@ public sealed class NodeStore : IStore
         (Audits, Exports) = (new StoreAudits(_shards), new StoreExports(_shards));
         _purges = new StorePurges(_shards);
         _offered = new OfferedTypes(schema);
-        _queries = new QueryRunner(scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Scans.Begin(reply, scan)));
+        _queries = new QueryRunner(
+            scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Scans.Begin(reply, scan)), SearchAsync, WriteAsync);
         Sizes = new StoreSizes(() => _shards.AskAllAsync<Sizes>((parts, reply) => parts.Sizes.Begin(reply)), TimeProvider.System);
     }
 
@@ -122,7 +124,11 @@ public sealed class NodeStore : IStore
 
     /// <inheritdoc/>
     public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
-        _queries.RunAsync(query.For(_shards.Current.View), read, cancel);
+        query.For(_shards.Current.View) is { } known ? _queries.RunAsync(known, read, cancel) : Task.FromResult(QueryFailures.OlderNodes);
+
+    private Task<Findings?> SearchAsync(SearchOrder order, TimeSpan timeout) => _shards.Current is { TakesRequests: true } state
+        ? _shards.AskAsync<Findings>(state, order.Address.Partition, (parts, reply) => parts.Searches.Begin(reply, order, timeout))
+        : Task.FromResult<Findings?>(null);
 
     /// <summary>True if there are commands, and the bucket type of each exists and accepts it.</summary>
     private bool AreOrdinary(WriteCommand[] commands)

@@ -32,6 +32,7 @@ internal static class Catalog
     public static ICase<Operation>? FormOf(byte code) => code switch
     {
         OnDevices.WireCode => DeviceWire.Form,
+        SearchBucket.WireCode => SearchBucket.Form,
         AtomicBatch.WireCode => AtomicBatch.Form,
         RunInBucket.WireCode => RunInBucket.Form,
         RunCommands.WireCode => RunCommands.Form,

@@ -47,7 +47,8 @@ internal sealed class ShardParts
         var tenures = Add(new Tenures(shard, census, voting));
         Escrow = Add(new Escrow(shard, Replicas, tenures, relay));
         var ballots = Add(new BallotCensus(shard, Replicas, census, deciding));
-        var buckets = new BucketDrafter(shard, Room);
+        var indexes = Add(new IndexBuilder(shard, Replicas, Work));
+        var buckets = new BucketDrafter(shard, Room, indexes);
         var consensusParts = new ConsensusParts(shard, deciding, Running, ballots, voting, Syncs, regionWaits, Room, buckets);
         var decisions = Add(new Decisions(consensusParts, Replicas));
         var barriers = Add(new ReadBarriers(shard, latency));
@@ -68,9 +69,10 @@ internal sealed class ShardParts
         Add(new ReadAnswers(shard, Replicas, Work));
         Listing = Add(new Listing(shard, Replicas, Work, inquiries));
 
-        var indexes = Add(new IndexBuilder(shard, Replicas, Work));
         Add(new IndexAnswers(shard, Replicas, indexes));
-        Scans = Add(new IndexScans(shard, Replicas));
+        Scans = Add(new Surveys(Add(new IndexScans(shard, Replicas))));
+        Add(new SearchAnswers(shard, Replicas, indexes, Work));
+        Searches = Add(new Searches(shard));
 
         FeedSources = Add(new FeedSources(shard, Replicas, Work));
         Subscriptions = Add(new FeedSubscriptions(shard, Replicas));
@@ -130,7 +132,9 @@ internal sealed class ShardParts
 
     public Listing Listing { get; }
 
-    public IndexScans Scans { get; }
+    public Surveys Scans { get; }
+
+    public Searches Searches { get; }
 
     public FeedSources FeedSources { get; }
 

@@ -95,7 +95,7 @@ public sealed class InMemoryNode : IDisposable
             ("PUT", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().PutAsync(http),
             ("PATCH", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().PatchAsync(http),
             ("DELETE", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().DeleteAsync(http),
-            ("GET", "/types/-/buckets/-/query") => await Get<QueryEndpoints>().QueryAsync(http),
+            ("GET" or "POST", "/types/-/buckets/-/query") => await Get<QueryEndpoints>().QueryAsync(http),
             ("POST", "/types/-/buckets/-/batch") => await Get<AtomicEndpoints>().RunAsync(http),
             ("POST", "/types/-/buckets/-/sync") => await Get<SyncEndpoints>().SyncAsync(http),
             ("GET", "/types/-/buckets/-/devices") => await Get<DeviceEndpoints>().ListAsync(http),

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -10,7 +11,7 @@ namespace GossipCluster.Simulation.Tests.Queries;
 /// <summary>One page of a query. It carries out the steps of the real coordination on a simulated node.</summary>
 internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Action<ClientQuery>? answered = null)
 {
-    private readonly PageCoordination _page = new(query, world.IndexRules);
+    private readonly QueryCoordination _page = new(query, world.IndexRules);
     private readonly TimeSpan _startedAt = world.Now;
     private readonly int _incarnation = at.Incarnation;
 
@@ -30,6 +31,17 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
                 break;
             case QueryStep.Read read:
                 ReadAll(read.Commands);
+                break;
+            case QueryStep.Search search:
+                SearchAll(search);
+                break;
+            case QueryStep.Decide { Command: var command }:
+                var address = new ReplicaAddress(command.Quorum.N, world.PartitionOf(command.Key));
+                at.Do(shard => shard.Write(new Later<WriteReply>(world, Decided), command, address, trace: null));
+                break;
+            case QueryStep.Pause pause:
+                Read.Clear();
+                world.After(pause.Time, Advance);
                 break;
             case QueryStep.Answer answer:
                 Reply = answer.Reply;
@@ -58,8 +70,29 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
 
     private void Scanned(ScanResult result)
     {
-        _page.Scanned([result]);
+        _page.Strategy.Scanned([result]);
         Advance();
+    }
+
+    private void Decided(WriteReply reply)
+    {
+        _page.Strategy.Decided(reply);
+        Advance();
+    }
+
+    private void SearchAll(QueryStep.Search step)
+    {
+        SortedDictionary<int, Findings> results = [];
+        foreach (var (place, order) in step.Orders.Index())
+            at.Do(shard => shard.Parts.Searches.Begin(new Later<Findings>(world, found => Receive(place, found)), order, step.Timeout));
+
+        void Receive(int place, Findings findings)
+        {
+            results.Add(place, findings);
+            if (results.Count < step.Orders.Count) return;
+            _page.Strategy.Searched([.. results.Values]);
+            Advance();
+        }
     }
 
     private void ReadAll(IReadOnlyList<ReadCommand> commands)
@@ -87,7 +120,7 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
         void ContinueIfComplete()
         {
             if (replies.Count < commands.Count) return;
-            _page.Read([.. commands.Select(command => replies[command.Key])]);
+            _page.Strategy.Read([.. commands.Select(command => replies[command.Key])]);
             Advance();
         }
     }

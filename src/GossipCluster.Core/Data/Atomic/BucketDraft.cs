@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Hashing;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
@@ -35,6 +36,9 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     /// <summary>Whether the proposer can reach a node.</summary>
     public required Func<NodeName, bool> Reaches { get; init; }
+
+    /// <summary>Finds an index of the bucket's type by its name. It has only durable keys, and may be unbuilt. Null if it is unknown.</summary>
+    public Func<string, ReplicaIndex?> IndexOf { get; init; } = _ => null;
 
     public Drafts Drafts => drafts;
 

@@ -48,7 +48,18 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
 
     public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => LeadingId(payload);
 
-    public MemberItems ItemsOf(IndexedMember member, ReplicaTable table, IndexRules rules) => new IndexedItems(member, table, rules);
+    public MemberItems ItemsOf(IndexedMember member, IndexRules rules) => new IndexedItems(member, rules);
+
+    public ExcerptReader ReaderOf(IEnumerable<IndexedMember> members) => new DocumentExcerpts(members);
+
+    public async Sliced<ReadOnlyMemory<byte>> ReadJson(ItemTree tree, ReplicaTable table, long now, Slicer slicer)
+    {
+        if (tree.ByteCount <= slicer.SliceBytes) return (ValueReader.Read(tree, table, now) as DocumentValue)?.Json ?? default;
+
+        var walk = new ValueWalk(tree, table, KeyNotes.Of(tree, table, now));
+        await walk.Run(slicer);
+        return walk.Value is DocumentBuilder { HasValue: true } document ? await document.ToJson(slicer) : default;
+    }
 
     public override bool CanContain(ItemLayout field) => field.Type is DataType.Document or DataType.Counter;
 

@@ -3,21 +3,20 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>Finds in the items of a document the values under which one member is indexed.</summary>
-internal sealed class IndexedItems(IndexedMember member, ReplicaTable table, IndexRules rules) : MemberItems
+/// <summary>Finds in the items of a document all versions of one member.</summary>
+internal sealed class IndexedItems(IndexedMember member, IndexRules rules) : MemberItems
 {
     private readonly byte[][] _fields = Array.ConvertAll(member.Names, FieldOf);
 
-    /// <summary>The JSON of all versions and appends, hidden or not. If the member has increments, that of its sums instead.</summary>
     public override List<ReadOnlyMemory<byte>> TextsOf(ItemTree tree, out bool hasIncrements)
     {
         var found = new Found();
         if (!tree.IsEmpty) AddBelow(tree, [tree.RootByte], depth: 0, found);
         hasIncrements = found.HasIncrements;
-        return hasIncrements ? SumsOf(tree, found.DepthOfText ?? _fields.Length) : found.Texts;
+        return hasIncrements ? [] : found.Texts;
     }
 
-    private static byte[] FieldOf(byte[] name)
+    public static byte[] FieldOf(byte[] name)
     {
         var path = new ItemPath.Builder();
         path.EnterField(DocumentPath.Member(name));
@@ -37,7 +36,6 @@ internal sealed class IndexedItems(IndexedMember member, ReplicaTable table, Ind
         {
             if (MemberVersion.Of(item) is not { IsWholeObject: true } whole) continue;
 
-            found.DepthOfText = Math.Min(found.DepthOfText ?? depth, depth);
             if (MemberIn(whole.Text, depth) is { IsEmpty: false } text) found.Texts.Add(text);
         }
 
@@ -68,21 +66,6 @@ internal sealed class IndexedItems(IndexedMember member, ReplicaTable table, Ind
         return false;
     }
 
-    /// <summary>What this replica shows, and what it will show each time that some of the member's items have expired.</summary>
-    private List<ReadOnlyMemory<byte>> SumsOf(ItemTree tree, int depth)
-    {
-        byte[] place = [tree.RootByte, .. _fields.Take(depth).SelectMany(field => field)];
-        List<ReadOnlyMemory<byte>> texts = [];
-        for (var now = 0L; now < Lifespan.Never;)
-        {
-            var walk = new SumWalk(tree, table, KeyNotes.Of(tree, table, now), place);
-            if (MemberIn(walk.Read(), depth) is { IsEmpty: false } text) texts.Add(text);
-            now = Math.Max(now + 1, walk.ValidUntil);
-        }
-
-        return texts;
-    }
-
     private ReadOnlyMemory<byte> MemberIn(ReadOnlyMemory<byte> json, int depth)
     {
         foreach (var name in member.Names.Skip(depth))
@@ -99,8 +82,5 @@ internal sealed class IndexedItems(IndexedMember member, ReplicaTable table, Ind
         public List<ReadOnlyMemory<byte>> Texts { get; } = [];
 
         public bool HasIncrements { get; set; }
-
-        /// <summary>How many names lead to the outermost whole object around the member; null if there is none.</summary>
-        public int? DepthOfText { get; set; }
     }
 }

@@ -4,8 +4,4 @@ namespace GossipCluster.Core.Data.Indexes;
 /// <param name="Type">The bucket type.</param>
 /// <param name="N">Its n_val.</param>
 /// <param name="Name">One of <see cref="IndexList.Names"/>.</param>
-public sealed record IndexDefinition(string Type, int N, string Name)
-{
-    /// <summary>True for the index that orders the keys.</summary>
-    public bool IsOfKeys => Name == IndexList.Keys;
-}
+public sealed record IndexDefinition(string Type, int N, string Name);

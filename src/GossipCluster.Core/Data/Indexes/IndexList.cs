@@ -6,23 +6,35 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Indexes;
 
 /// <summary>The indexes of a bucket type.</summary>
-/// <param name="Names">Each is a JSON pointer to a member of documents, or <see cref="Keys"/>.</param>
+/// <param name="Names">Each is a JSON pointer to a member of documents, <see cref="Keys"/>, or a form with parentheses.</param>
 public sealed record IndexList(ImmutableArray<string> Names)
 {
     /// <summary>The name of the index that orders the keys.</summary>
     public const string Keys = "$key";
 
     /// <summary>The most indexes of one bucket type.</summary>
-    public const int CountMax = 8;
+    public const int CountMax = 32;
 
     /// <summary>The longest name of an index, in bytes of UTF-8.</summary>
     public const int NameBytesMax = 1024;
 
+    // The most that a node without the capability for searches reads.
+    private const int OldCountMax = 8;
+
     internal static readonly Form<IndexList> Form =
         Forms.ArrayOf(Forms.Text(NameBytesMax), CountMax).As(names => new IndexList(names), list => list.Names);
 
+    /// <inheritdoc cref="IndexList" path="/param"/>
+    public ImmutableArray<string> Names { get; } = Names;
+
     /// <summary>No indexes.</summary>
     public static IndexList None { get; } = new([]);
+
+    /// <summary>True if nodes of 0.5 cannot read this list.</summary>
+    public bool NeedsSearches => Names.Length > OldCountMax || Names.Any(name => name != Keys && !name.StartsWith('/'));
+
+    /// <summary>Each query looks at all of them, so they are read once.</summary>
+    internal IndexShape[] Shapes => field ??= [.. Names.Select(IndexShape.Of)];
 
     /// <summary>Why a data type cannot have these indexes, as the end of a sentence that begins with "indexes"; null if it can.</summary>
     public string? ConflictWith(DataType type)
@@ -33,7 +45,8 @@ public sealed record IndexList(ImmutableArray<string> Names)
             if (Encoding.UTF8.GetByteCount(name) > NameBytesMax) return $"can have at most {NameBytesMax} bytes each";
             if (Names.Count(other => other == name) > 1) return $"has '{name}' twice";
             if (name == Keys) continue;
-            if (!IsPointer(name)) return $"must be JSON pointers such as '/customer', or '{Keys}', but one is '{name}'";
+            if (FaultOf(name) is { } fault)
+                return $"must be JSON pointers such as '/customer', lists such as '(/a,/b)', or '{Keys}', but one is '{name}': {fault}";
             if (ItemLayout.Of(type) is not IHasMembers)
                 return $"can name members only in the data type document. Others can have '{Keys}'";
         }
@@ -47,5 +60,16 @@ public sealed record IndexList(ImmutableArray<string> Names)
     /// <inheritdoc/>
     public override int GetHashCode() => Names.Length;
 
-    private static bool IsPointer(string name) => name.StartsWith('/') && name.Split('~').Skip(1).All(rest => rest is ['0' or '1', ..]);
+    private static string? FaultOf(string name)
+    {
+        try
+        {
+            _ = IndexShape.Of(name);
+            return null;
+        }
+        catch (FormatException invalid)
+        {
+            return invalid.Message;
+        }
+    }
 }

@@ -18,8 +18,14 @@ internal class IndexRules
     /// <summary>A quorum of copies can lack a decision of an atomic bucket.</summary>
     public virtual bool DecidesFirst => true;
 
-    /// <summary>The sum of concurrent increments may be in no index.</summary>
+    /// <summary>The sum of concurrent increments, or a pair of concurrent changes, may be in no index.</summary>
     public virtual bool ComparesSums => true;
+
+    /// <summary>The work after which one search of a replica ends, in bytes of items. An entry counts as a lookup.</summary>
+    public virtual int SearchBytesMax => 8 << 20;
+
+    /// <summary>Earlier commands of the same decision are not in the index yet.</summary>
+    public virtual bool SearchesDrafts => true;
 
     /// <summary>If each answer has its first n entries, only the first n of all answers together have no gap.</summary>
     public virtual int CompleteCount(int limit) => limit;

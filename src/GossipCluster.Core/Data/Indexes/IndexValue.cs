@@ -6,7 +6,8 @@ namespace GossipCluster.Core.Data.Indexes;
 /// <summary>Encodes JSON scalars as bytes that sort like the values. No byte is 0, so a 0 can end the value in an entry.</summary>
 /// <remarks>
 /// <code>
-/// value := 02                                null
+/// value := 01 01 | 01 02                     a missing member, no scalar
+///        | 02                                null
 ///        | 03 01 | 03 02                     false, true
 ///        | 04 01 ~exponent ~digits FF        a negative number
 ///        | 04 02                             zero
@@ -30,29 +31,30 @@ internal static class IndexValue
     /// <summary>Stands for the values of an array that is too long for the index. It sorts before all values.</summary>
     public static byte[] LongArray { get; } = [1];
 
+    /// <summary>The value of a member that is absent.</summary>
+    public static byte[] Missing { get; } = [1, 1];
+
+    /// <summary>Stands for an object, an empty array, or an array in an array.</summary>
+    public static byte[] NoScalar { get; } = [1, 2];
+
     /// <summary>The value of every entry of the index <c>$key</c>.</summary>
     public static byte[] OfKeys { get; } = [6];
 
     /// <summary>The part of a value that an entry keeps.</summary>
     public static ReadOnlySpan<byte> Kept(ReadOnlySpan<byte> value) => value[..Math.Min(value.Length, KeptBytesMax)];
 
-    /// <summary>Adds the scalar at which a reader stands, or the scalars of an array. Stops when the list is full.</summary>
-    public static void AddAll(ref Utf8JsonReader json, List<byte[]> values, int countMax)
+    /// <summary>Adds the value of a text, or those of its elements. An empty text is a missing member.</summary>
+    public static void AddAll(ReadOnlySpan<byte> text, List<byte[]> values)
     {
-        TryAdd(ref json, values);
-        if (json.TokenType != JsonTokenType.StartArray) return;
-
-        while (values.Count < countMax && json.Read() && json.TokenType != JsonTokenType.EndArray)
+        if (text.IsEmpty)
         {
-            if (!TryAdd(ref json, values)) json.Skip();
+            values.Add(Missing);
+            return;
         }
-    }
 
-    /// <summary>What a query sees of a value from <see cref="AddAll"/>; null if that belongs to the other order.</summary>
-    public static byte[]? In(TimeOrder order, byte[] value)
-    {
-        if (value[0] == (byte)order) return [Text, .. value.AsSpan(1)];
-        return value[0] <= Text ? value : null;
+        var json = IndexedMember.ReaderOf(text);
+        if (json.TokenType != JsonTokenType.StartArray) Add(ref json, values);
+        else AddElements(ref json, values);
     }
 
     /// <summary>Encodes the token at which a reader stands; null if it is no scalar.</summary>
@@ -95,13 +97,22 @@ internal static class IndexValue
         return OfDigits(digits.Trim((byte)'0'), exponent, isNegative: text[0] == '-');
     }
 
-    /// <summary>Returns false if the token is no scalar.</summary>
-    private static bool TryAdd(ref Utf8JsonReader json, List<byte[]> values)
+    private static void AddElements(ref Utf8JsonReader json, List<byte[]> values)
+    {
+        var countBefore = values.Count;
+        while (json.Read() && json.TokenType != JsonTokenType.EndArray)
+        {
+            Add(ref json, values);
+            json.Skip();
+        }
+
+        if (values.Count == countBefore) values.Add(NoScalar);
+    }
+
+    private static void Add(ref Utf8JsonReader json, List<byte[]> values)
     {
         if (json.TokenType == JsonTokenType.String) AddString(json.ValueIsEscaped ? Unescaped(json) : json.ValueSpan, values);
-        else if (Of(ref json) is { } scalar) values.Add(scalar);
-        else return false;
-        return true;
+        else values.Add(Of(ref json) ?? NoScalar);
     }
 
     private static void AddString(ReadOnlySpan<byte> utf8, List<byte[]> values)

@@ -7,16 +7,20 @@ namespace GossipCluster.Core.Data.Indexes;
 
 /// <summary>One index of one replica. It is derived from the durable keys, and is never stored or sent (docs/design.md#0079).</summary>
 /// <remarks>
-/// An entry is a bucket and an <see cref="IndexPosition"/>. The index is built in the order of <see cref="KeyTable.Walk"/>, and follows
+/// <see cref="IndexShape"/> describes the entries. The index is built in the order of <see cref="KeyTable.Walk"/>, and follows
 /// the changes of the keys that this walk has passed.
 /// </remarks>
 internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable table, IndexRules rules)
 {
     // A table of keys with long arrays takes several steps.
     private const int StepEntriesMax = 8192;
+    private const int HashBytes = 20;
 
     private readonly byte[] _type = Encoding.UTF8.GetBytes(definition.Type);
-    private MemberItems? _member;
+
+    // The hashes of the keys with KeyTuples.NeedsRead.
+    private readonly HashSet<ulong> _needingRead = [];
+    private TupleFinder? _finder;
     private ulong _builtUpTo;
     private int _sumCount;
     private int _longArrayCount;
@@ -24,15 +28,29 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
     public IndexDefinition Definition => definition;
 
+    public IndexRules Rules => rules;
+
+    public IndexShape Shape { get; } = IndexShape.Of(definition.Name);
+
+    /// <summary>The approximate memory that the index takes.</summary>
+    public long Bytes => Entries.Bytes + ((long)_needingRead.Count * HashBytes);
+
     public SortedEntries Entries { get; private set; } = new();
 
     public bool IsBuilt => _builtUpTo == KeyTable.WalkEnd;
 
-    /// <summary>True if the member has increments in any document.</summary>
+    /// <summary>True if the member has increments in any document, or lies in elements, whose edits merge.</summary>
     public bool HasSums => _sumCount > 0;
 
     /// <summary>True if any entry has the value <see cref="IndexValue.LongArray"/>.</summary>
     public bool HasLongArrays => _longArrayCount > 0;
+
+    /// <summary>False if no entry has the kind of a <see cref="TimeOrder"/>.</summary>
+    public bool MayHaveTimes => _mayHaveTimes;
+
+    /// <summary>False if the only entry of a key shows all that a read of its indexed members would show.</summary>
+    public bool NeedsRead(ReadOnlySpan<byte> name, Key bucket) =>
+        _needingRead.Count > 0 && _needingRead.Contains(IndexPosition.KeyNamed(name, bucket).Hash);
 
     /// <summary>True if a change of the key needs <see cref="Update"/>.</summary>
     public bool Follows(Key key) => IsOfType(key) && KeyTable.PositionOf(key) < _builtUpTo;
@@ -44,6 +62,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         _builtUpTo = 0;
         _sumCount = 0;
         _longArrayCount = 0;
+        _needingRead.Clear();
     }
 
     /// <summary>Adds the next keys, at most one table of them. Returns the work that it took, in bytes.</summary>
@@ -69,8 +88,23 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
     public void Update(Key key, ItemTree before, ItemTree after)
     {
-        if (!definition.IsOfKeys) UpdateMember(key, before, after);
-        else if (MayExist(before) != MayExist(after)) Change(key, IndexValue.OfKeys, isAdded: MayExist(after));
+        _finder ??= new TupleFinder(Shape, table, rules);
+        var old = _finder.TextsOf(before);
+        var current = _finder.TextsOf(after);
+        if (!old.IsSameAs(current)) Replace(key, _finder.TuplesOf(key, old), _finder.TuplesOf(key, current));
+    }
+
+    /// <summary>The keys of a bucket that may have one of <see cref="IndexShape.UniqueValuesIn"/>.</summary>
+    public IEnumerable<Key> KeysWith(byte[] values, Key bucket) => KeysAt(Shape.TupleOf(values), bucket).Concat(LongArraysOf(bucket));
+
+    /// <summary>The keys of a bucket that have too many tuples for the index.</summary>
+    public IEnumerable<Key> LongArraysOf(Key bucket) => HasLongArrays ? KeysAt(IndexShape.TupleOfLongArrays, bucket) : [];
+
+    /// <summary>The start of the entries of a key's bucket: the bucket with its length, without the bucket type.</summary>
+    public static ReadOnlySpan<byte> PrefixOf(Key key)
+    {
+        var typeLength = key.TypeBytes.Length;
+        return key.BucketPrefix[(Wire.WireWriter.VarintSize((ulong)typeLength) + typeLength)..];
     }
 
     /// <summary>The first position of a range in the bucket of a key; null if there is none.</summary>
@@ -91,58 +125,40 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         return range.Contains(entry.AsSpan(prefix.Length)) ? entry[prefix.Length..] : null;
     }
 
-    private void UpdateMember(Key key, ItemTree before, ItemTree after)
+    private IEnumerable<Key> KeysAt(byte[] tuple, Key bucket)
     {
-        // All keys of a bucket type have one data type, which the first key shows.
-        if (_member is null && !after.IsEmpty && ItemLayout.Of(after.Type) is IHasMembers type)
-            _member = type.ItemsOf(new IndexedMember(definition.Name), table, rules);
-
-        if (_member is not { } member) return;
-
-        var old = member.TextsOf(before, out var hadSum);
-        var current = member.TextsOf(after, out var hasSum);
-        _sumCount += (hasSum ? 1 : 0) - (hadSum ? 1 : 0);
-        if (!old.SequenceEqual(current, ElementList.ByContent)) Replace(key, MemberItems.ValuesIn(old), MemberItems.ValuesIn(current));
+        byte[] start = [.. PrefixOf(bucket), .. tuple];
+        var entries = Entries.Between(start, [.. start, byte.MaxValue], isDescending: false);
+        return entries.Select(entry => IndexPosition.KeyNamed(entry.AsSpan(start.Length), bucket));
     }
 
-    private void Replace(Key key, List<byte[]> old, List<byte[]> current)
+    private void Replace(Key key, KeyTuples old, KeyTuples current)
     {
-        var staying = old.Count > 1 && current.Count > 1 ? KeptOf(old) : null;
-        staying?.IntersectWith(KeptOf(current));
-        ChangeAll(key, old, staying, isAdded: false);
-        ChangeAll(key, current, staying, isAdded: true);
+        _sumCount += (current.HasSums ? 1 : 0) - (old.HasSums ? 1 : 0);
+        if (current.NeedsRead) _needingRead.Add(key.Hash);
+        else if (old.NeedsRead) _needingRead.Remove(key.Hash);
+
+        ChangeAll(key, old.Tuples, except: current.Tuples, isAdded: false);
+        ChangeAll(key, current.Tuples, except: old.Tuples, isAdded: true);
     }
 
-    private void ChangeAll(Key key, List<byte[]> values, HashSet<ReadOnlyMemory<byte>>? except, bool isAdded)
+    private void ChangeAll(Key key, List<byte[]> tuples, List<byte[]> except, bool isAdded)
     {
-        foreach (var value in values)
+        foreach (var tuple in tuples)
         {
-            if (except?.Contains(KeptOf(value)) != true) Change(key, value, isAdded);
+            if (except.BinarySearch(tuple, IndexPosition.Ascending) < 0) Change(key, tuple, isAdded);
         }
     }
 
-    private static HashSet<ReadOnlyMemory<byte>> KeptOf(List<byte[]> values) => values.Select(KeptOf).ToHashSet(ElementList.ByContent);
-
-    private static ReadOnlyMemory<byte> KeptOf(byte[] value) => value.AsMemory(0, IndexValue.Kept(value).Length);
-
-    private void Change(Key key, byte[] value, bool isAdded)
+    private void Change(Key key, byte[] tuple, bool isAdded)
     {
-        byte[] entry = [.. PrefixOf(key), .. IndexPosition.Of(value, key.NameBytes)];
+        byte[] entry = [.. PrefixOf(key), .. tuple, .. key.NameBytes];
         if (isAdded) Entries.Add(entry);
         else Entries.Remove(entry);
-        _mayHaveTimes |= value[0] == (byte)TimeOrder.ByMoment;
-        if (value.AsSpan().SequenceEqual(IndexValue.LongArray)) _longArrayCount += isAdded ? 1 : -1;
+
+        _mayHaveTimes |= tuple[0] == (byte)TimeOrder.ByMoment;
+        if (tuple.AsSpan().SequenceEqual(IndexShape.TupleOfLongArrays)) _longArrayCount += isAdded ? 1 : -1;
     }
 
     private bool IsOfType(Key key) => key.TypeBytes.SequenceEqual(_type) && !key.IsHidden;
-
-    /// <summary>The bucket with its length, without the bucket type.</summary>
-    private ReadOnlySpan<byte> PrefixOf(Key key) => key.BucketPrefix[(Wire.WireWriter.VarintSize((ulong)_type.Length) + _type.Length)..];
-
-    /// <summary>False for a key that has only notes. The value of a key with an alias is in another key.</summary>
-    private static bool MayExist(ItemTree tree)
-    {
-        var items = tree.GetEnumerator();
-        return items.MoveNext() && (ItemPath.IsOfValue(items.Current.Path) || tree.AnyAt([tree.RootByte, ItemPath.Alias]));
-    }
 }

@@ -13,7 +13,7 @@ internal sealed class ReplicaIndexes(DurableState durable) : IDerivedData
         get
         {
             var bytes = 0L;
-            foreach (var index in _all) bytes += index.Entries.Bytes;
+            foreach (var index in _all) bytes += index.Bytes;
             return bytes;
         }
     }

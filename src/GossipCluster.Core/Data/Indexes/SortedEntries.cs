@@ -5,8 +5,8 @@ namespace GossipCluster.Core.Data.Indexes;
 /// <summary>A set of byte strings in their order. It needs no object for an entry, and stores common prefixes once.</summary>
 internal sealed class SortedEntries
 {
-    /// <summary>Enough for a bucket, a value and a key.</summary>
-    public const int EntryBytesMax = 2400;
+    /// <summary>Enough for a bucket, a tuple and a key.</summary>
+    public const int EntryBytesMax = 4200;
 
     private const int LeafBytesMax = 2048;
 
@@ -14,6 +14,9 @@ internal sealed class SortedEntries
     private readonly List<SortedLeaf> _leaves = [];
 
     public long Count { get; private set; }
+
+    /// <summary>Changes with each change of the set.</summary>
+    public long Version { get; private set; }
 
     /// <summary>The approximate memory that the set takes.</summary>
     public long Bytes { get; private set; }
@@ -24,6 +27,7 @@ internal sealed class SortedEntries
         var place = PlaceOf(entry);
         var leaf = _leaves[place];
         Bytes -= leaf.HeapBytes;
+        Version++;
         if (leaf.Add(entry)) Count++;
         if (leaf.Length > LeafBytesMax && leaf.Split() is { } right) Insert(place + 1, right);
         Bytes += leaf.HeapBytes;
@@ -35,6 +39,7 @@ internal sealed class SortedEntries
         var place = PlaceOf(entry);
         var leaf = _leaves[place];
         Bytes -= leaf.HeapBytes;
+        Version++;
         if (leaf.Remove(entry)) Count--;
         Bytes += leaf.HeapBytes;
         if (leaf.Length == 0) Drop(place);
@@ -55,6 +60,29 @@ internal sealed class SortedEntries
         if (_leaves.Count == 0) return null;
         var place = PlaceOf(bound);
         return _leaves[place].Below(bound) ?? (place > 0 ? _leaves[place - 1].Below(bound) : null);
+    }
+
+    /// <summary>The entries from one bound up to, but not including, another. The set may change between two steps.</summary>
+    public IEnumerable<byte[]> Between(byte[] low, byte[] high, bool isDescending)
+    {
+        var place = PlaceOf(isDescending ? high : low);
+        while (place >= 0 && place < _leaves.Count)
+        {
+            var version = Version;
+            var leaf = _leaves[place];
+            place += isDescending ? -1 : 1;
+            foreach (var entry in isDescending ? leaf.AllBelow(high) : leaf.AllFrom(low))
+            {
+                if (isDescending ? entry.SequenceCompareTo(low) < 0 : entry.SequenceCompareTo(high) >= 0) yield break;
+                yield return entry;
+                if (version == Version) continue;
+
+                if (isDescending) high = entry;
+                else low = [.. entry, 0];
+                place = PlaceOf(entry);
+                break;
+            }
+        }
     }
 
     /// <summary>Reports each entry. A leaf that splits or merges between two slices can repeat or skip some.</summary>

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 
@@ -65,6 +66,36 @@ internal sealed class SortedLeaf
         return offset == 0 ? null : EntryBefore(offset);
     }
 
+    /// <summary>The entries that are not below a bound, in order.</summary>
+    public IEnumerable<byte[]> AllFrom(byte[] bound)
+    {
+        var whole = bound;
+        for (var offset = Seek(bound).Offset; offset < Length;)
+        {
+            var entry = At(offset);
+            whole = [.. whole.AsSpan(0, entry.Shared), .. RestOf(entry)];
+            offset = entry.End;
+            yield return whole;
+        }
+    }
+
+    /// <summary>The entries that are below a bound, beginning with the greatest.</summary>
+    public IEnumerable<byte[]> AllBelow(byte[] bound)
+    {
+        var end = Seek(bound);
+        List<ushort> offsets = [];
+        for (var offset = 0; offset < end.Offset; offset = At(offset).End) offsets.Add((ushort)offset);
+
+        var whole = bound;
+        var shared = end.SharedWithPrevious;
+        for (var count = offsets.Count; count > 0; count--)
+        {
+            whole = LastOf(CollectionsMarshal.AsSpan(offsets)[..count], whole.AsSpan(0, shared));
+            shared = At(offsets[count - 1]).Shared;
+            yield return whole;
+        }
+    }
+
     /// <summary>Reports each entry. Their shares add up to <see cref="HeapBytes"/>.</summary>
     public void Measure(EntrySize report)
     {
@@ -122,6 +153,24 @@ internal sealed class SortedLeaf
         }
 
         return new Place(Length, matched, 0, IsEqual: false);
+    }
+
+    /// <summary>Puts together the last of some entries. It goes back only until it reaches a start that is known.</summary>
+    private byte[] LastOf(ReadOnlySpan<ushort> offsets, ReadOnlySpan<byte> start)
+    {
+        var whole = new byte[At(offsets[^1]).WholeLength];
+        start.CopyTo(whole);
+        var unknown = whole.Length;
+        for (var i = offsets.Length - 1; unknown > start.Length; i--)
+        {
+            var entry = At(offsets[i]);
+            if (entry.Shared >= unknown) continue;
+
+            RestOf(entry)[..(unknown - entry.Shared)].CopyTo(whole.AsSpan(entry.Shared));
+            unknown = entry.Shared;
+        }
+
+        return whole;
     }
 
     private byte[] EntryBefore(int end)

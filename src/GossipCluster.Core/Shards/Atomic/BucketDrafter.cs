@@ -1,17 +1,19 @@
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Atomic;
 
 /// <summary>Runs a command on a <see cref="BucketDraft"/>, and then the moves that have waited for the keys which it changed.</summary>
-internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room) : IBucketDrafter
+internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room, IndexBuilder indexes) : IBucketDrafter
 {
     /// <summary>A large change may take memory that is kept free for others, because it is brief and usually deletes.</summary>
     private long FreeBytes => shard.Memory.LimitBytes - (shard.Memory.LimitBytes / 16) - shard.Memory.UsedBytes;
@@ -24,6 +26,7 @@ internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room) : IBuc
             Room = new DraftRoom(ForKey: !needsFull && !shard.Memory.IsFull, ForIndex: !shard.Memory.IsExhausted),
             RetryWindow = shard.View.RetryWindow,
             Reaches = shard.Reaches,
+            IndexOf = name => indexes.Find(hosted, new IndexDefinition(write.Key.Type, hosted.Address.N, name)),
         };
         var result = write.Operation is OnBucket operation ? await RunOnBucket(bucket, operation) : await RunOnKey(bucket, write);
         if (write.Type == DataType.Map) await WaitingMoves.Serve(bucket);

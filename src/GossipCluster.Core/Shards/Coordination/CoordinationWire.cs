@@ -150,7 +150,10 @@ public static class CoordinationWire
         (39, Replies.As(answer => new TypedReplies(answer), m => m.Answer)),
         (40, Fields(Varint, Long, (call, bytes) => new RoomRefusal(call, bytes), m => (m.Call, m.Bytes))),
         (41, IndexRequest.Form),
-        (42, IndexReply.Form)));
+        (42, IndexReply.Form),
+        (43, SurveyRequest.Form),
+        (44, SearchRequest.Form),
+        (45, SearchReply.Form)));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CallMessage message) => Message.Write(writer, message);

@@ -19,11 +19,8 @@ internal sealed record IndexSelection(Key Bucket, string Index, PositionRange Ra
     private const int Descending = 1;
     private const int ByMoment = 2;
 
-    public static readonly Form<byte[]> Position = new(
-        (ref reader) => reader.ReadPrefixed(IndexPosition.BytesMax).ToArray(), (writer, position) => writer.WritePrefixed(position));
-
     private static readonly Form<PositionRange> RangeForm = Fields(
-        Position, Position, Number(0, Descending | ByMoment, "the flags of a range"),
+        IndexPosition.Form, IndexPosition.Form, Number(0, Descending | ByMoment, "the flags of a range"),
         (low, high, flags) => new PositionRange(low, high, (flags & Descending) != 0)
         {
             Times = (flags & ByMoment) != 0 ? TimeOrder.ByMoment : TimeOrder.ByText,
@@ -100,7 +97,7 @@ internal sealed record IndexReply(
         searched => (searched.Partition, (int)searched.State, searched.Clock, searched.Named));
 
     private static readonly Form<IndexEntry> Entry = Fields(
-        IndexSelection.Position.Where(position => IndexPosition.NameOf(position).Length is > 0 and <= Key.NameBytesMax, "a key"),
+        IndexPosition.Form.Where(position => IndexPosition.NameOf(position).Length is > 0 and <= Key.NameBytesMax, "a key"),
         Number(0, int.MaxValue, "a size"), (position, bytes) => new IndexEntry(position, bytes), entry => (entry.Position, entry.Bytes));
 
     public static readonly Form<IndexReply> Form = Fields(

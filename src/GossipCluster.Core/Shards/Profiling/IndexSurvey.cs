@@ -29,7 +29,8 @@ internal sealed class IndexSurvey(EntrySize report)
             var writer = new WireWriter();
             writer.WritePrefixed(Encoding.UTF8.GetBytes(index.Definition.Type));
             var type = writer.ToArray();
-            await index.Entries.Measure((entry, bytes) => Add(index, type, entry, bytes), slicer);
+            var extraBytes = (index.Bytes - index.Entries.Bytes) / Math.Max(1, index.Entries.Count);
+            await index.Entries.Measure((entry, bytes) => Add(index, type, entry, bytes + extraBytes), slicer);
         }
     }
 

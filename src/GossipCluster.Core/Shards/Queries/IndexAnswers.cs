@@ -7,48 +7,53 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Queries;
 
-/// <summary>Answers an <see cref="IndexRequest"/> with one merged list for all its partitions.</summary>
+/// <summary>Answers an <see cref="IndexRequest"/> with one merged list for all its partitions, or with their clocks.</summary>
 internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, IndexBuilder builder) : ShardPart
 {
     // Limits the time for one request. Replicas that differ by more must sync first.
     private const int LogEntriesMax = 16_384;
 
-    public override void AddRoutes(Routes routes) =>
-        routes.On<IndexRequest>((at, request) => shard.Send(at.From, at.Replica, ReplyTo(request, at.Replica.N)));
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<IndexRequest>((at, request) => shard.Send(at.From, at.Replica, ReplyTo(request, at.Replica.N, hashes: null)));
+        routes.On<SurveyRequest>((at, survey) =>
+            shard.Send(at.From, at.Replica, ReplyTo(survey.Request, at.Replica.N, survey.ClockHashes)));
+    }
 
-    private IndexReply ReplyTo(IndexRequest request, int n)
+    private IndexReply ReplyTo(IndexRequest request, int n, IReadOnlyList<ulong>? hashes)
     {
         var selection = request.Selection;
         var definition = new IndexDefinition(selection.Bucket.Type, n, selection.Index);
         List<SearchedPartition> searched = new(request.Asked.Count);
         List<Source> sources = new(request.Asked.Count);
-        foreach (var asked in request.Asked)
+        for (var place = 0; place < request.Asked.Count; place++)
         {
+            var asked = request.Asked[place];
             var address = new ReplicaAddress(n, asked.Partition);
             if (!shard.Owns(address)) continue;
 
-            if (replicas.Find(address) is not { IsVacant: false } hosted) searched.Add(Empty(asked));
-            else if (builder.Find(hosted, definition) is { IsBuilt: true } index) sources.Add(new Source(hosted, index, asked));
+            if (replicas.Find(address) is not { IsVacant: false } hosted) searched.Add(Empty(asked, isSurvey: hashes is not null));
+            else if (builder.Find(hosted, definition) is { IsBuilt: true } index) sources.Add(new(hosted, index, asked, hashes?[place]));
             else searched.Add(new(asked.Partition, builder.HasRoomFor(definition) ? IndexState.Building : IndexState.NoMemory));
         }
 
         var longArrays = selection with { Range = PositionRange.LongArrays, Limit = IndexReply.UnplacedMax };
-        var unplaced = Merge(sources.FindAll(source => source.Index.HasLongArrays), longArrays);
+        var unplaced = Merge(sources.FindAll(source => hashes is null && source.Index.HasLongArrays), longArrays);
         var budget = LogEntriesMax;
-        foreach (var (hosted, index, (_, known, decided)) in sources)
+        foreach (var (hosted, index, (_, known, decided), hash) in sources)
         {
             var isBehind = decided is null ? shard.Rules.IsBehind(hosted.Protocol, request.RingVersion) : !hosted.HasAll(decided);
             var state = isBehind ? IndexState.Behind : IndexState.UpToDate;
-            var needsClock = known is not null || (index.HasSums && decided is null);
+            var needsClock = hash is null ? known is not null || (index.HasSums && decided is null) : hash != hosted.ClockHash;
             var named = known is null ? null : NameChanges(hosted.Replica, known, selection.Bucket, unplaced, ref budget);
             searched.Add(new SearchedPartition(hosted.Address.Partition, state, needsClock ? hosted.Replica.Clock : null, named));
         }
 
-        return new IndexReply(request.Call, shard.Count, searched, Merge(sources, selection), unplaced);
+        return new IndexReply(request.Call, shard.Count, searched, hashes is null ? Merge(sources, selection) : [], unplaced);
     }
 
-    private static SearchedPartition Empty(AskedPartition asked) =>
-        new(asked.Partition, IndexState.Behind, asked.Known is null ? null : DotSet.Empty);
+    private static SearchedPartition Empty(AskedPartition asked, bool isSurvey) =>
+        new(asked.Partition, IndexState.Behind, asked.Known is null && !isSurvey ? null : DotSet.Empty);
 
     /// <summary>Takes one lookup for each source, and one for each entry of the result.</summary>
     private static List<IndexEntry> Merge(List<Source> sources, IndexSelection selection)
@@ -96,5 +101,5 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
         return replica.Durable.Keys.PackedBytesOf(key) ?? replica.Durable.TreeOf(key).ByteCount;
     }
 
-    private readonly record struct Source(HostedReplica Hosted, ReplicaIndex Index, AskedPartition Asked);
+    private readonly record struct Source(HostedReplica Hosted, ReplicaIndex Index, AskedPartition Asked, ulong? ClockHash);
 }

@@ -101,9 +101,9 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
 
     private long BuildStep(HostedReplica hosted, ReplicaIndex index)
     {
-        var bytesBefore = index.Entries.Bytes;
+        var bytesBefore = index.Bytes;
         var visited = index.BuildStep(hosted.Replica.Durable.Keys);
-        _unreportedBytes = UnreportedBytes + index.Entries.Bytes - bytesBefore;
+        _unreportedBytes = UnreportedBytes + index.Bytes - bytesBefore;
         _reported = shard.Memory;
         return visited;
     }

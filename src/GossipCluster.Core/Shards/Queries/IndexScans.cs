@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -32,6 +33,7 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
 
         foreach (var address in AddressesOf(step).Where(shard.Owns))
             scan.Open.Add(address.Partition, new PartitionPoll(shard, replicas.ForRequest(address), step));
+        scan.Result.Ring = shard.View.Ring;
         _running.Add(scan.Call, scan);
         Advance(scan);
     }
@@ -90,18 +92,22 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
             scan.Open.Remove(partition);
             scan.Result.IsPartial |= poll.IsPartial;
             scan.Result.Failure ??= poll.Failure;
+            if (scan.Step.IsSurvey && poll.Clocks is { Holder: { } holder } clocks)
+                ListFor(holder, partition, scan.Result.Greatest).Add(new SurveyedPartition(partition, clocks.Greatest));
         }
 
         if (scan.Open.Count == 0 || scan.Result.Failure is not null) End(scan, scan.Result.Failure);
         else if (shard.Now >= scan.EndsAt) End(scan, scan.Open.Values.First().Overdue);
         else Send(scan, questions);
 
-        void Ask(NodeName node, AskedPartition question)
-        {
-            var receiver = (node, question.Partition % ShardCountOf(node));
-            if (questions.TryGetValue(receiver, out var others)) others.Add(question);
-            else questions.Add(receiver, [question]);
-        }
+        void Ask(NodeName node, AskedPartition question) => ListFor(node, question.Partition, questions).Add(question);
+    }
+
+    /// <summary>The list for the shard of a node that owns a partition.</summary>
+    private List<T> ListFor<T>(NodeName node, int partition, Dictionary<(NodeName Node, int Shard), List<T>> lists)
+    {
+        ref var list = ref CollectionsMarshal.GetValueRefOrAddDefault(lists, (node, partition % ShardCountOf(node)), out _);
+        return list ??= [];
     }
 
     private void Send(RunningScan scan, Dictionary<(NodeName Node, int Shard), List<AskedPartition>> questions)
@@ -109,7 +115,8 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
         foreach (var ((node, _), asked) in questions)
         {
             var request = new IndexRequest(scan.Call, shard.View.Ring.Version, scan.Step.Selection, asked);
-            shard.Send(node, new ReplicaAddress(scan.Step.Quorum.N, asked[0].Partition), request);
+            var address = new ReplicaAddress(scan.Step.Quorum.N, asked[0].Partition);
+            shard.Send(node, address, scan.Step.IsSurvey ? new SurveyRequest(request, asked.ConvertAll(scan.HashFor)) : request);
         }
     }
 
@@ -128,5 +135,8 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
 
         /// <summary>The partitions that need more answers.</summary>
         public Dictionary<int, PartitionPoll> Open { get; } = [];
+
+        /// <summary>A poll that has ended ignores the answer.</summary>
+        public ulong HashFor(AskedPartition asked) => Open.GetValueOrDefault(asked.Partition)?.OwnClockHash ?? 0;
     }
 }

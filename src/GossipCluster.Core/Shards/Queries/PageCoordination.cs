@@ -1,12 +1,13 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Core.Shards.Queries;
 
-/// <summary>Finds one page of a query (docs/design.md#0080).</summary>
+/// <summary>Finds one page of a query by reading all its candidates (docs/design.md#0080).</summary>
 /// <remarks>
 /// <code>
 ///   scan the indexes --> read the candidates --> page full, or no more entries --> answer
@@ -17,14 +18,13 @@ namespace GossipCluster.Core.Shards.Queries;
 /// returned only when all candidates before it have been read. In an atomic bucket, a deciding read comes first. Its clock tells which
 /// indexes have all earlier decisions.
 /// </remarks>
-internal sealed class PageCoordination
+internal sealed class PageCoordination : QueryStrategy
 {
-    private const int ParallelReadsMax = 128;
-
     // The clock of a deciding read can include a plain write that only its proposer has. If that node dies, no replica reaches the clock.
     private static readonly TimeSpan DecideAgainAfter = TimeSpan.FromSeconds(1);
 
     private readonly Query _query;
+    private readonly QueryFilter _filter;
     private readonly IndexRules _rules;
     private readonly PositionRange _range;
     private readonly PageMatches _matches;
@@ -45,24 +45,23 @@ internal sealed class PageCoordination
     public PageCoordination(Query query, IndexRules rules)
     {
         _query = query;
+        _filter = query.Filter!;
         _rules = rules;
-        var all = query.Filter.Positions(query.IsDescending);
+        var all = _filter.Positions(query.IsDescending);
         _range = query.After is { } cursor ? all.After(cursor) : all;
         _matches = new PageMatches(query, all.Order);
     }
 
-    /// <summary>How many keys were read so far.</summary>
-    public int ReadCount => _seen.Count;
+    public override QueryCost Cost => new(_takenCount, _seen.Count);
 
     private bool NeedsDecisions => _query.Bucket.IsAtomic && _decided is null && _rules.DecidesFirst;
 
     /// <summary>One entry more than the page shows whether it is the last. The more candidates fail, the more are fetched.</summary>
     private IndexSelection Selection => new(
-        _query.Bucket, _query.Filter.Index, _reached is null ? _range : _range.After(_reached),
+        _query.Bucket, _filter.Index, _reached is null ? _range : _range.After(_reached),
         Math.Min(IndexSelection.LimitMax, _query.Limit + 1 + _takenCount));
 
-    /// <param name="elapsed">The time since the query began.</param>
-    public QueryStep Next(TimeSpan elapsed)
+    public override QueryStep Next(TimeSpan elapsed)
     {
         var left = _query.Timeout - elapsed;
         if (left <= TimeSpan.Zero && UnreadLongArray() is { } key) _failure = QueryFailures.SlowLongArrays(key.Name);
@@ -76,7 +75,7 @@ internal sealed class PageCoordination
         return ReadOf(_reading.Select(candidate => candidate.Key), left);
     }
 
-    public void Scanned(IEnumerable<ScanResult> ofShards)
+    public override void Scanned(IEnumerable<ScanResult> ofShards)
     {
         var selection = Selection;
         var all = new ScanResult(selection, _rules);
@@ -96,7 +95,7 @@ internal sealed class PageCoordination
         foreach (var entry in all.Entries) _entries.Enqueue(entry);
     }
 
-    public void Read(IReadOnlyList<ReadReply> replies)
+    public override void Read(IReadOnlyList<ReadReply> replies)
     {
         if (NeedsDecisions) NoteDecisions(replies[0]);
         foreach (var ((key, entry), reply) in _reading.Zip(replies))
@@ -167,7 +166,7 @@ internal sealed class PageCoordination
 
     private void Place(Key key, IndexEntry entry, ReadReply.Found found)
     {
-        var first = _query.Filter.PositionsOf(key, found.Value).Min(_range.Order);
+        var first = _filter.PositionsOf(key, found.Value).Min(_range.Order);
         if (_rules.PositionOf(entry.Position, first) is not { } position || !_range.Contains(position)) return;
 
         if (_query.ReturnsValues) _matches.Add(position, new QueryMatch(key, found.Value), entry.Bytes);

@@ -20,11 +20,18 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
 
     private readonly List<Call> _calls = [];
     private readonly TimeSpan _graceEndsAt = shard.Now + Grace;
+    private readonly DotSet? _ownClock = scan.IsSurvey ? hosted.Replica.Clock : null;
     private SumCheck? _sums;
     private int _comparisons;
     private TimeSpan _repeatsAt = shard.Now + Grace;
 
     public HostedReplica Hosted => hosted;
+
+    /// <summary>In a survey, a node whose clock has this hash does not send it.</summary>
+    public ulong OwnClockHash { get; } = scan.IsSurvey ? hosted.ClockHash : 0;
+
+    /// <summary>Null if no answer had a clock.</summary>
+    public SumCheck? Clocks => _sums;
 
     /// <inheritdoc cref="QueryReply.Page.IsPartial"/>
     public bool IsPartial { get; private set; }
@@ -36,7 +43,7 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     public QueryReply Overdue =>
         _calls.Find(call => call.State == IndexState.NoMemory) is { } full ? QueryFailures.NoMemory(full.Node)
         : _calls.Find(call => call.State == IndexState.Building) is { } building ? QueryFailures.Building(building.Node)
-        : _comparisons > QuickComparisonsMax ? QueryFailures.SumsDiffer
+        : _comparisons > QuickComparisonsMax ? QueryFailures.CopiesDiffer
         : QueryFailures.TimedOut;
 
     public void Receive(NodeName from, SearchedPartition answer)
@@ -44,10 +51,10 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
         var call = CallOf(from);
         call.State = answer.State;
         if (!call.HasAnswered) call.AskAt = shard.Now + AskAgainAfter;
-        if (answer.Clock is null || !shard.Rules.Indexes.ComparesSums) return;
+        if (!call.HasAnswered || (answer.Clock ?? _ownClock) is not { } clock) return;
 
         _sums ??= new SumCheck(hosted.Replica);
-        _sums.Add(from, answer.Clock, answer.Named);
+        _sums.Add(from, clock, answer.Named);
     }
 
     /// <summary>The question has gone to a shard of the node that does not own the partition.</summary>
@@ -58,7 +65,12 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     {
         if (scan.Decided is not null) return PollForDecisions(ask);
         if (!PollRegions(ask)) return false;
-        if (Failure is not null || _sums is null || HasAllSums(_sums)) return true;
+        if (Failure is not null || _sums is null || HasAllSums(_sums) || !shard.Rules.Indexes.ComparesSums) return true;
+        if (_comparisons == QuickComparisonsMax && !scan.WaitsForSync)
+        {
+            Failure = QueryFailures.CopiesDiffer;
+            return true;
+        }
 
         _comparisons++;
         var pause = AskAgainAfter * Math.Max(0, _comparisons - QuickComparisonsMax);

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -9,12 +11,21 @@ namespace GossipCluster.Core.Shards.Queries;
 
 /// <summary>The request for one page of a query.</summary>
 /// <param name="Bucket">Any key of the bucket.</param>
-/// <param name="Filter">The index, and which of its values are wanted.</param>
+/// <param name="Filter">The index and its wanted values, if reading candidates can answer the query. Otherwise null.</param>
 /// <param name="Quorum">The quorum of each partition. Its n is the bucket type's n_val.</param>
-public sealed record Query(Key Bucket, QueryFilter Filter, ReadQuorum Quorum)
+public sealed record Query(Key Bucket, QueryFilter? Filter, ReadQuorum Quorum)
 {
     /// <summary>The greatest <see cref="Limit"/>.</summary>
-    public const int LimitMax = 1000;
+    public const int LimitMax = SearchTask.LimitMax;
+
+    /// <summary>How replicas search for documents; null to read the candidates of <see cref="Filter"/>.</summary>
+    public QueryPlan? Plan { get; init; }
+
+    /// <summary>The name of the index.</summary>
+    public string Index => Plan?.Search.Index ?? Filter!.Index;
+
+    /// <summary>The client, for the log of slow requests.</summary>
+    public IRequestSource? Source { get; init; }
 
     /// <summary>The most keys of the page.</summary>
     /// <value>1 to <see cref="LimitMax"/>. Default: 100.</value>
@@ -24,7 +35,7 @@ public sealed record Query(Key Bucket, QueryFilter Filter, ReadQuorum Quorum)
     /// <value>Default: 4 MiB.</value>
     public int BytesMax { get; init; } = 4 << 20;
 
-    /// <summary>True to begin with the greatest value.</summary>
+    /// <summary>True to begin with the greatest value of <see cref="Filter"/>.</summary>
     public bool IsDescending { get; init; }
 
     /// <summary>False to return only keys.</summary>
@@ -40,13 +51,22 @@ public sealed record Query(Key Bucket, QueryFilter Filter, ReadQuorum Quorum)
     /// <summary>The position at which the previous page has ended: see <see cref="QueryCursor"/>.</summary>
     internal byte[]? After { get; init; }
 
-    /// <summary>The query in a form that all members of a cluster can answer.</summary>
-    internal Query For(ShardView? cluster) =>
-        cluster?.HasMemberWithout(Capability.TimeSpellings) == true ? this with { Filter = Filter.ByText } : this;
+    /// <summary>The query in a form that all members of a cluster can answer; null if there is none.</summary>
+    internal Query? For(ShardView? cluster)
+    {
+        if (cluster?.HasMemberWithout(Capability.Searches) != true) return this;
+        if (Filter is null) return null;
+        return this with { Plan = null, Filter = cluster.HasMemberWithout(Capability.TimeSpellings) ? Filter.ByText : Filter };
+    }
+
+    internal SearchTask TaskAfter(byte[]? position) => new(Bucket, Plan!, position, Limit, BytesMax, ReturnsValues && !Plan!.IsTotal);
 }
 
 /// <summary>A key that matches, and its value if the query asks for it.</summary>
-public sealed record QueryMatch(Key Key, DataValue? Value);
+public sealed record QueryMatch(Key Key, DataValue? Value)
+{
+    internal static QueryMatch Of(FoundRow row) => new(row.Key, row.Json.IsEmpty ? null : new DocumentValue(row.Json));
+}
 
 /// <summary>The result of a <see cref="Query"/>.</summary>
 public abstract record QueryReply
@@ -60,6 +80,12 @@ public abstract record QueryReply
     {
         /// <summary>True if fewer than R up-to-date primaries of a partition have answered. Acknowledged writes may be missing.</summary>
         public bool IsPartial { get; init; }
+
+        /// <summary>For a count or a sum, the part of it between the two cursors. The page then has no matches.</summary>
+        public Total? Total { get; init; }
+
+        /// <summary>How much the query has read for this page.</summary>
+        public QueryCost Cost { get; init; }
     }
 
     /// <summary>503: too few replicas have built the index.</summary>
@@ -67,6 +93,12 @@ public abstract record QueryReply
 
     /// <summary>503: matches could be missing.</summary>
     public sealed record Incomplete(string Sentence) : QueryReply;
+
+    /// <summary>409: a member of the cluster cannot answer such a query.</summary>
+    public sealed record OlderNodes(string Sentence) : QueryReply;
+
+    /// <summary>400: a match has a value that a sum cannot include.</summary>
+    public sealed record NotANumber(string Sentence) : QueryReply;
 
     /// <summary>The read of a candidate has failed with this reply.</summary>
     public sealed record ReadFailed(ReadReply Reply) : QueryReply;

@@ -23,15 +23,21 @@ public static class QueryCursor
         if (Of(query, position, TimeOrder.ByMoment) == cursor) return query with { After = position };
 
         // Pages that began before the end of an upgrade keep their order.
-        return Of(query, position, TimeOrder.ByText) == cursor ? query with { After = position, Filter = query.Filter.ByText } : null;
+        if (query.Filter is not { } filter || Of(query, position, TimeOrder.ByText) != cursor) return null;
+        return query with { After = position, Filter = filter.ByText, Plan = filter.Times == TimeOrder.ByText ? query.Plan : null };
     }
 
-    internal static string Of(Query query, byte[] position) => Of(query, position, query.Filter.Times);
+    internal static string Of(Query query, byte[] position) => Of(query, position, query.Filter?.Times ?? TimeOrder.ByMoment);
 
     private static string Of(Query query, byte[] position, TimeOrder times)
     {
-        var seed = (query.IsDescending ? 1 : 0) + (times == TimeOrder.ByMoment ? 2 : 0);
-        byte[] covered = [.. query.Bucket.BucketPrefix, .. Encoding.UTF8.GetBytes(query.Filter.Index), .. position];
+        var path = query.Plan?.Path;
+        var seed = (path?.IsDescending ?? query.IsDescending) ? 1 : 0;
+        if (times == TimeOrder.ByMoment) seed += 2;
+        if (query.Plan is { IsTotal: true }) seed += 4;
+        seed += 8 * (path?.FixedCount ?? 0);
+
+        byte[] covered = [.. query.Bucket.BucketPrefix, .. Encoding.UTF8.GetBytes(query.Index), .. position];
         return Base64Url.EncodeToString([.. XxHash32.Hash(covered, seed), .. position]);
     }
 }

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 
 namespace GossipCluster.Core.Shards.Queries;
 
@@ -12,8 +14,29 @@ internal static class QueryFailures
     public static QueryReply Unavailable { get; } =
         new QueryReply.Incomplete("This node is starting or has too many requests. Try again later, or use another node.");
 
-    public static QueryReply SumsDiffer { get; } = new QueryReply.Incomplete(
-        "The indexed member has increments, and its replicas differ too much to find all sums. Try again when they have caught up.");
+    public static QueryReply CopiesDiffer { get; } = new QueryReply.Incomplete(
+        "The replicas differ too much to find all documents whose changes merge. Try again when they have caught up.");
+
+    public static QueryReply ReplicaLost { get; } =
+        new QueryReply.Incomplete("A replica has stopped or lost its index during the query. Try again.");
+
+    public static QueryReply ProposerBuilding { get; } = new QueryReply.Building(
+        "The node that decides for the bucket has not built the index. Try again, or check that the node has free memory.");
+
+    public static QueryReply OlderNodes { get; } =
+        new QueryReply.OlderNodes("Older nodes cannot answer this query. Finish the upgrade first.");
+
+    public static QueryReply NotANumber(Key key, QueryPlan plan) => new QueryReply.NotANumber(
+        $"The member {plan.Search.Sum} of '{key.Name}' cannot be added. It is no number, or has more than {Total.DigitsMax} digits.");
+
+    /// <summary>Null if the search has succeeded.</summary>
+    public static QueryReply? Of(Findings findings, QueryPlan plan) => findings switch
+    {
+        { Outcome: SearchOutcome.Found } => null,
+        { Outcome: SearchOutcome.TooManyLongArrays } => TooManyLongArrays,
+        { Outcome: SearchOutcome.NotANumber, Rows: [var row] } => NotANumber(row.Key, plan),
+        _ => ReplicaLost,
+    };
 
     public static QueryReply TooManyLongArrays { get; } = new QueryReply.Incomplete(
         $"Too many documents have more than {MemberItems.ValuesMax} elements in the indexed member. Shorten these arrays.");

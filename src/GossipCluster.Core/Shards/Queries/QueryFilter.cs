@@ -3,6 +3,7 @@ using System.Text.Json;
 using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Shards.Queries;
@@ -29,13 +30,16 @@ public sealed class QueryFilter
     {
         _byText = byText;
         Index = index;
-        _member = index == IndexList.Keys ? null : new IndexedMember(index);
+        _member = FirstOf(index).Member;
         _low = low;
         _high = high;
     }
 
     /// <summary>The name of the index.</summary>
     public string Index { get; }
+
+    /// <summary>True for the index of keys and for that of one pointer. Only these name all candidates.</summary>
+    public bool HasCandidates => _member is null || Index.StartsWith('/');
 
     internal TimeOrder Times => _byText is null ? TimeOrder.ByText : TimeOrder.ByMoment;
 
@@ -45,26 +49,34 @@ public sealed class QueryFilter
     /// <summary>Selects the strings or keys that begin with a text.</summary>
     public static QueryFilter OfPrefix(string index, string prefix)
     {
-        var utf8 = Encoding.UTF8.GetBytes(prefix);
-        var low = index == IndexList.Keys ? utf8 : IndexValue.OfPrefix(utf8);
+        var low = index == IndexList.Keys ? Encoding.UTF8.GetBytes(prefix) : FirstOf(index).PrefixOf(prefix);
         return new QueryFilter(index, low, [.. low, byte.MaxValue]);
     }
 
     /// <summary>Selects a range. With one bound, it has only values of that bound's kind. Null if the kinds of the bounds differ.</summary>
     public static QueryFilter? OfRange(string index, QueryBound? from, QueryBound? to)
     {
+        var operand = FirstOf(index);
         var byText = In(TimeOrder.ByText, other: null);
         return In(TimeOrder.ByMoment, byText);
 
         QueryFilter? In(TimeOrder order, QueryFilter? other)
         {
             var isOfKeys = index == IndexList.Keys;
-            var low = from is { } first ? Encode(first.Text, isOfKeys, order, isAfter: !first.IsIncluded) : null;
-            var high = to is { } last ? Encode(last.Text, isOfKeys, order, isAfter: last.IsIncluded) : null;
+            var low = from is { } first ? Encode(first.Text, operand with { Times = order }, isAfter: !first.IsIncluded) : null;
+            var high = to is { } last ? Encode(last.Text, operand with { Times = order }, isAfter: last.IsIncluded) : null;
             if (isOfKeys) return new QueryFilter(index, low ?? [], high ?? [byte.MaxValue]);
             if ((low ?? high) is not [var kind, ..]) return new QueryFilter(index, [IndexValue.Null], [IndexValue.Text + 1], other);
             return high is null || high[0] == kind ? new QueryFilter(index, low ?? [kind], high ?? [(byte)(kind + 1)], other) : null;
         }
+    }
+
+    /// <summary>Limits a search to this index, and its first member to this range.</summary>
+    public Search Narrow(Search search)
+    {
+        ArgumentNullException.ThrowIfNull(search);
+        var first = _member is null ? new FirstValues(ValueOfName(_low), ValueOfName(_high), Times) : new FirstValues(_low, _high, Times);
+        return search with { Index = Index, First = first };
     }
 
     /// <summary>The positions of all matches. If a bound is longer than what entries keep, other keys can be there too.</summary>
@@ -82,29 +94,34 @@ public sealed class QueryFilter
         if (_member is null) return Contains(key.NameBytes) ? [PositionOfName(key.NameBytes)] : [];
         if (value is not DocumentValue document) return [];
 
-        var values = _member.ValuesIn(document.Json.Span).Select(one => IndexValue.In(Times, one)).OfType<byte[]>();
+        var values = new Operand(_member) { Times = Times }.ValuesIn(key.NameBytes, document.Json);
         return values.Where(one => Contains(one)).Select(one => IndexPosition.Of(one, key.NameBytes));
     }
 
     private bool Contains(ReadOnlySpan<byte> value) => value.SequenceCompareTo(_low) >= 0 && value.SequenceCompareTo(_high) < 0;
+
+    private static Operand FirstOf(string index) => IndexShape.Of(index).Parts is [var first, ..] ? first.Operand : Operand.OfKey;
+
+    private static byte[] ValueOfName(byte[] bound) =>
+        bound is [.. var prefix, byte.MaxValue] ? [.. IndexValue.OfPrefix(prefix), byte.MaxValue] : IndexValue.OfPrefix(bound);
 
     /// <summary>One byte more than the longest name decides how a bound compares with every name.</summary>
     private static byte[] PositionOfName(ReadOnlySpan<byte> name) =>
         IndexPosition.Of(IndexValue.OfKeys, name[..Math.Min(name.Length, Key.NameBytesMax + 1)]);
 
     /// <summary>Encodes a bound, or the least value after it.</summary>
-    private static byte[] Encode(string text, bool isOfKeys, TimeOrder order, bool isAfter)
+    private static byte[] Encode(string text, Operand operand, bool isAfter)
     {
         var utf8 = Encoding.UTF8.GetBytes(text);
-        if (isOfKeys) return isAfter ? [.. utf8, 0] : utf8;
+        if (operand.Member is null) return isAfter ? [.. utf8, 0] : utf8;
 
-        var plain = order == TimeOrder.ByMoment ? Encoding.UTF8.GetBytes(TimeSpellings.WithPlusSign(text)) : utf8;
-        var value = ScalarIn(utf8, order) ?? IndexValue.OfString(plain, order);
+        var plain = operand.Times == TimeOrder.ByMoment ? Encoding.UTF8.GetBytes(TimeSpellings.WithPlusSign(text)) : utf8;
+        var value = ScalarIn(utf8, operand) ?? (operand.IgnoresCase ? operand.PrefixOf(text) : IndexValue.OfString(plain, operand.Times));
         return isAfter ? [.. value, 1] : value;
     }
 
     /// <summary>Null if the text is no JSON scalar.</summary>
-    private static byte[]? ScalarIn(ReadOnlySpan<byte> text, TimeOrder order)
+    private static byte[]? ScalarIn(ReadOnlySpan<byte> text, Operand operand)
     {
         // Most plain text is told apart here, without the cost of an exception.
         var isWord = text.SequenceEqual("true"u8) || text.SequenceEqual("false"u8) || text.SequenceEqual("null"u8);
@@ -114,7 +131,7 @@ public sealed class QueryFilter
         try
         {
             var json = IndexedMember.ReaderOf(text);
-            return json.BytesConsumed == text.Length ? IndexValue.Of(ref json, order) : null;
+            return json.BytesConsumed == text.Length ? operand.ValueOf(text) : null;
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException)
         {

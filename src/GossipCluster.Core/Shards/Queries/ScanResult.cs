@@ -1,3 +1,5 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Shards.Coordination;
 
@@ -11,6 +13,12 @@ internal sealed class ScanResult(IndexSelection selection, IndexRules rules)
 
     /// <summary>Keys that can be at any position, each with its size.</summary>
     public SortedDictionary<byte[], int> Unplaced { get; } = new(IndexPosition.Ascending);
+
+    /// <summary>After a survey, the replica with the greatest clock of each partition that has data, by node and shard.</summary>
+    public Dictionary<(NodeName Node, int Shard), List<SurveyedPartition>> Greatest { get; } = [];
+
+    /// <summary>The ring of the scan; null if it has not begun.</summary>
+    public Ring? Ring { get; set; }
 
     /// <inheritdoc cref="QueryReply.Page.IsPartial"/>
     public bool IsPartial { get; set; }
@@ -36,6 +44,8 @@ internal sealed class ScanResult(IndexSelection selection, IndexRules rules)
 
     private void Merge(IReadOnlyList<IndexEntry> more)
     {
+        if (more.Count == 0) return;
+
         List<IndexEntry> merged = [];
         foreach (var entry in Entries.Concat(more).OrderBy(entry => entry.Position, selection.Range.Order))
         {

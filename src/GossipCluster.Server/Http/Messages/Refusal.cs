@@ -28,6 +28,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     /// <summary>Why a decrement of a limit is refused: <c>sold-out</c> or <c>out-of-reach</c>.</summary>
     public string? Stock { get; init; }
 
+    /// <summary>The name of the index that the refusal is about.</summary>
+    public string? Index { get; init; }
+
     /// <summary>True if the write was not applied, although <see cref="Title"/> leaves that open.</summary>
     public bool IsUnapplied { get; init; }
 
@@ -182,6 +185,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         json.Raw("{"u8).Name("title"u8).String(Title).Name("status"u8).Number(Status).Name("detail"u8).String(LogLine.OneLine(Sentence));
         if (Missing is { } type) json.Name("datatype"u8).String(NameOf(type));
         if (Stock is not null) json.Name("stock"u8).String(Stock);
+        if (Index is not null) json.Name("index"u8).String(Index);
         if (IsUnapplied) json.Name("applied"u8).Raw("false"u8);
         return Encoding.UTF8.GetString(json.Raw("}"u8).Written.Span);
     }

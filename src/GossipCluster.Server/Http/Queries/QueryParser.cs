@@ -1,91 +1,121 @@
 using System.Globalization;
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Queries;
 
-/// <summary>Reads the parameters of a query.</summary>
-internal static class QueryParser
+/// <summary>Turns the parameters of a query into a <see cref="Query"/>.</summary>
+internal sealed class QueryParser(QueryParameters parameters, BucketType type)
 {
-    /// <summary>All parameters of the route.</summary>
-    public static readonly string[] Names =
-    [
-        "index", "eq", "prefix", "from", "above", "to", "below", "descending", "limit", "after", "values",
-        "r", "pr", "regions", "timeout",
-    ];
-
-    // A query can have one parameter of each row.
-    private static readonly string[][] Alternatives = [["eq", "prefix", "from", "above"], ["eq", "prefix", "to", "below"]];
-
-    /// <summary>Reads which keys are wanted. The filter is valid only if the result is null.</summary>
-    public static Refusal? ReadFilter(IQueryCollection parameters, BucketType type, out QueryFilter filter)
+    private readonly Search _search = new()
     {
-        filter = null!;
-        if (RefuseNames(parameters) is { } badName) return badName;
-        if (parameters.First("index") is not { } index) return Refusal.BadParameter($"A query needs 'index'. {IndexesOf(type)}");
-        if (!type.Properties.Indexes.Names.Contains(index, StringComparer.Ordinal))
-            return new Refusal(400, "no-such-index", $"There is no index '{index}'. {IndexesOf(type)}");
+        Index = parameters["index"],
+        Where = parameters["where"],
+        Scope = parameters["scope"],
+        Order = parameters["order"],
+        Defaults = parameters["defaults"],
+        Sum = parameters["sum"],
+        Counts = parameters.Flag("count") ?? false,
+        IsDescending = parameters.Flag("descending") ?? false,
+    };
 
-        var found = parameters.First("prefix") is { } prefix
-            ? QueryFilter.OfPrefix(index, prefix)
-            : QueryFilter.OfRange(index, BoundOf(parameters, "from", "above"), BoundOf(parameters, "to", "below"));
-        if (found is null) return Refusal.BadParameter("Both ends of a range must be of one kind. 42 is a number, and \"42\" is a string.");
+    /// <summary>True if the query selects only by an index and the bounds of its first member.</summary>
+    private bool IsByBounds => _search is { Where: null, Scope: null, Order: null, Defaults: null };
 
-        filter = found;
-        return null;
-    }
+    private bool IsPageByBounds => IsByBounds && _search is { Counts: false, Sum: null };
 
-    /// <summary>Adds to a query which page is wanted.</summary>
-    public static Refusal? ReadPage(IQueryCollection parameters, ref Query query)
+    /// <summary>Adds to a query which keys are wanted, and which page.</summary>
+    public Refusal? Complete(ref Query query)
     {
-        if (FlagOf(parameters, "descending", false) is not { } descends) return Refusal.BadParameter("'descending' must be true or false.");
-        if (FlagOf(parameters, "values", true) is not { } hasValues) return Refusal.BadParameter("'values' must be true or false.");
+        if (ReadFilter(out var filter) is { } badFilter) return badFilter;
+        if (ReadLimit(query.Limit, out var limit) is { } badLimit) return badLimit;
 
-        var limit = query.Limit;
-        if (parameters.First("limit") is { } text && !int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit))
-            limit = 0;
-        if (limit is < 1 or > Query.LimitMax)
-            return Refusal.BadParameter($"'limit' must be an integer from 1 to {Query.LimitMax}. Get further pages with 'after'.");
+        var page = query with
+        {
+            Filter = IsPageByBounds && filter is { HasCandidates: true } ? filter : null,
+            IsDescending = _search.IsDescending,
+            ReturnsValues = parameters.Flag("values") ?? true,
+            Limit = limit,
+        };
 
-        query = query with { IsDescending = descends, ReturnsValues = hasValues, Limit = limit };
-        if (parameters.First("after") is not { Length: > 0 } cursor) return null;
-        if (QueryCursor.Resume(query, cursor) is not { } resumed)
+        // With decide=all, the read of each candidate decides.
+        IReadOnlyList<QueryPlan?> plans = [null];
+        var readsCandidates = page.Filter is not null && (type.DataType != DataType.Document || (page.NeedsMajority && !page.Bucket.IsAtomic));
+        if (!readsCandidates && Plan(filter?.Narrow(_search) ?? _search, out plans) is { } noPlan) return noPlan;
+
+        // A cursor keeps its index, also if a better one was declared since.
+        var choices = plans.Select(plan => Resume(page with { Plan = plan }));
+        if (choices.FirstOrDefault(choice => choice is not null) is not { } chosen)
             return Refusal.BadParameter("'after' must be the 'next' of a page with the same bucket, index and direction.");
 
-        query = resumed;
+        query = chosen;
         return null;
     }
 
-    /// <summary>Other routes ignore unknown parameters. Here, a misspelled bound would select keys that the client does not mean.</summary>
-    private static Refusal? RefuseNames(IQueryCollection parameters)
+    private Query? Resume(Query query) => parameters["after"] is { Length: > 0 } cursor ? QueryCursor.Resume(query, cursor) : query;
+
+    private Refusal? ReadFilter(out QueryFilter? filter)
     {
-        foreach (var (name, values) in parameters)
+        filter = null;
+        if (_search.Index is not { } index)
         {
-            if (!Names.Contains(name, StringComparer.OrdinalIgnoreCase))
-                return Refusal.BadParameter($"A query has no parameter '{name}'. It has {string.Join(", ", Names)}.");
-            if (values.Count > 1) return Refusal.BadParameter($"A query can have '{name}' only once.");
+            if (parameters.HasBounds) return Refusal.BadParameter($"A query needs 'index' for its bounds. {IndexesOf(type)}");
+            return IsPageByBounds ? Refusal.BadParameter($"A query needs 'index' or 'where'. {IndexesOf(type)}") : null;
         }
 
-        foreach (var names in Alternatives)
+        if (!type.Properties.Indexes.Names.Contains(index, StringComparer.Ordinal))
+            return new Refusal(400, "no-such-index", $"There is no index '{index}'. {IndexesOf(type)}");
+        if (!IsByBounds && !parameters.HasBounds) return null;
+
+        filter = parameters["prefix"] is { } prefix
+            ? QueryFilter.OfPrefix(index, prefix)
+            : QueryFilter.OfRange(index, BoundOf("from", "above"), BoundOf("to", "below"));
+        if (filter is not null) return null;
+        return Refusal.BadParameter("Both ends of a range must be of one kind. 42 is a number, and \"42\" is a string.");
+    }
+
+    private Refusal? ReadLimit(int standard, out int limit)
+    {
+        limit = standard;
+        var isNumber = parameters["limit"] is not { } text || int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit);
+        if (isNumber && limit is >= 1 and <= Query.LimitMax) return null;
+        return Refusal.BadParameter($"'limit' must be an integer from 1 to {Query.LimitMax}. Get further pages with 'after'.");
+    }
+
+    private Refusal? Plan(Search search, out IReadOnlyList<QueryPlan?> plans)
+    {
+        plans = [];
+        if (type.DataType != DataType.Document)
+            return Refusal.BadParameter("Conditions, orders, counts and sums need the data type document. Use index=$key with bounds.");
+
+        try
         {
-            if (Array.FindAll(names, parameters.ContainsKey) is [var one, var other, ..])
-                return Refusal.BadParameter($"A query cannot have both '{one}' and '{other}'.");
+            var planner = new QueryPlanner(search);
+            plans = planner.PlansFor(type.Properties.Indexes);
+            return plans.Count > 0 ? null : NoIndex(planner.FittingIndex);
         }
-
-        return null;
+        catch (FormatException invalid)
+        {
+            return Refusal.BadParameter(invalid.Message);
+        }
     }
 
-    private static QueryBound? BoundOf(IQueryCollection parameters, string including, string excluding)
+    private Refusal NoIndex(string? fitting)
     {
-        if (parameters.First(excluding) is { } excluded) return new QueryBound(excluded, IsIncluded: false);
-        return (parameters.First("eq") ?? parameters.First(including)) is { } included ? new QueryBound(included) : null;
+        var cause = _search.Index is { } index ? $"The index '{index}' does not have this order." : "No index fits this query.";
+        var cure = fitting is null
+            ? "Add a test of one member for a value, or name an index in 'index' to read all of it."
+            : $"It needs the index {fitting}.";
+        return new Refusal(400, "no-such-index", $"{cause} {cure} {IndexesOf(type)}") { Index = fitting };
     }
 
-    private static bool? FlagOf(IQueryCollection parameters, string name, bool standard)
+    private QueryBound? BoundOf(string including, string excluding)
     {
-        if (parameters.First(name) is not { } text) return standard;
-        return bool.TryParse(text, out var flag) ? flag : null;
+        if (parameters[excluding] is { } excluded) return new QueryBound(excluded, IsIncluded: false);
+        return (parameters["eq"] ?? parameters[including]) is { } included ? new QueryBound(included) : null;
     }
 
     private static string IndexesOf(BucketType type)

@@ -56,9 +56,16 @@ public sealed class IndexValueTests
     [InlineData("/", """{"":1}""", 1)]
     [InlineData("/a", """{"a":[1,[2],{"a":3},1]}""", 2)]
     [InlineData("/a", """{"a":{"a":1}}""", 0)]
-    [InlineData("/a/0", """{"a":[1]}""", 0)]
-    public void A_pointer_names_a_member_and_the_scalars_of_its_array(string path, string document, int count) =>
-        Assert.Equal(Enumerable.Repeat(ValueOf("1"), count), new IndexedMember(path).ValuesIn(Encoding.UTF8.GetBytes(document)));
+    [InlineData("/a/0", """{"a":[1,2]}""", 1)]
+    [InlineData("/a/b", """{"a":[{"b":1},{"c":2},{"b":[1,1]}]}""", 3)]
+    [InlineData("/a/*/b", """{"a":[{"b":1},2,{"b":1}]}""", 2)]
+    [InlineData("/a/*", """{"a":{"*":1,"b":2}}""", 1)]
+    public void A_pointer_names_a_member_and_the_scalars_of_its_array(string path, string document, int count)
+    {
+        var values = new Operand(new IndexedMember(path)).ValuesIn([], Encoding.UTF8.GetBytes(document));
+
+        Assert.Equal(Enumerable.Repeat(ValueOf("1"), count), values.Where(value => value[0] >= IndexValue.Null));
+    }
 
     private static void AssertOrder<T>(T one, T other)
         where T : IComparable<T> =>

@@ -98,10 +98,10 @@ public sealed class ReplicaIndexTests
         copies.Write(copies.B, DocumentSteps.Edit("/v", DocumentSteps.Increment(2)), life: life);
         DocumentCopies.Deliver(copies.B, first);
 
-        var member = new IndexedItems(new IndexedMember("/v"), copies.B.Table, IndexRules.Default);
-        var sums = member.TextsOf(copies.B.Durable.Keys[DocumentCopies.Order], out _);
+        var member = new TupleFinder(IndexShape.Of("/v"), copies.B.Table, IndexRules.Default);
+        var sums = member.TextsOf(copies.B.Durable.Keys[DocumentCopies.Order]).Shown;
 
-        Assert.Equal(["3", "3"], sums.Select(sum => Encoding.UTF8.GetString(sum.Span)));
+        Assert.Equal(["""{"v":3}""", """{"v":3}""", ""], sums.Select(sum => Encoding.UTF8.GetString(sum.Span)));
     }
 
     [Fact]
