@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 
 namespace GossipCluster.Client;
@@ -11,11 +12,22 @@ public sealed partial class GossipClusterClient
     {
         ArgumentNullException.ThrowIfNull(query);
         var path = $"{new DataKey(bucketType, bucket, Key: null).BucketPath}/query{query.Query(index)}";
-        var page = await JsonAsync(HttpMethod.Get, path, cancel: cancel);
-        var results = page.GetProperty("results").EnumerateArray()
-            .Select(result => new Found<JsonElement>(result.GetProperty("key").GetString()!, result.GetProperty("value")));
-        var isPartial = page.TryGetProperty("partial", out var flag) && flag.GetBoolean();
-        return new QueryPage<JsonElement>([.. results], TextOrNull(page, "next")) { IsPartial = isPartial };
+        return new QueryAnswer(await JsonAsync(HttpMethod.Get, path, cancel: cancel)).ToPage();
+    }
+
+    /// <inheritdoc/>
+    public async Task<JsonElement> SearchJsonAsync(
+        string bucketType, string bucket, string query, QueryOptions? options = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        var path = $"{new DataKey(bucketType, bucket, Key: null).BucketPath}/query{options?.Query()}";
+        using var response = await SendAsync(HttpMethod.Post, path, query, context: null, repeatable: true, cancel, onlyReads: true);
+        if (response.StatusCode == HttpStatusCode.MethodNotAllowed)
+            throw NotDone(response, new Problem(Problem.OlderNodes, "A query with conditions needs version 0.6 on all nodes."));
+        await ThrowUnlessDoneAsync(response, cancel);
+
+        using var document = await ParseAsync(response, cancel);
+        return document.RootElement.Clone();
     }
 
     /// <inheritdoc/>

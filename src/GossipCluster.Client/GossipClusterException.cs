@@ -42,6 +42,7 @@ public sealed class GossipClusterException : Exception
         Sentence = problem.Sentence;
         RetryAfter = retryAfter;
         IsSoldOut = problem.IsSoldOut;
+        MissingIndex = problem.MissingIndex;
         IsUnapplied = problem.IsUnapplied;
     }
 
@@ -56,6 +57,9 @@ public sealed class GossipClusterException : Exception
 
     /// <summary>With the title <c>limit-reached</c>: true if the stock is sold out, false if unreachable nodes may hold some.</summary>
     public bool IsSoldOut { get; init; }
+
+    /// <summary>With the title <c>no-such-index</c>: the name of an index that would fit the query, if there is one.</summary>
+    public string? MissingIndex { get; init; }
 
     /// <summary>The error message for people: the node's own, or the reason why there was no answer.</summary>
     public string Sentence { get; }
@@ -98,6 +102,7 @@ public sealed class GossipClusterException : Exception
     {
         Status = Status,
         Title = Title,
+        MissingIndex = MissingIndex,
         RetryAfter = RetryAfter,
         IsRead = IsRead,
         HadUncertainAttempt = HadUncertainAttempt,

@@ -116,6 +116,18 @@ public interface IGossipCluster
         string bucketType, string bucket, string index, IndexQuery query, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(QueryJsonAsync)}.");
 
+    /// <summary>Sends one request of a query with conditions, for <see cref="DocumentQuery{T}"/>. A decorator must pass it on.</summary>
+    /// <param name="bucketType">The bucket type.</param>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="query">A JSON object with the parameters of the HTTP API, such as <c>where</c> and <c>order</c>.</param>
+    /// <param name="options">Its quorums and its timeout.</param>
+    /// <param name="cancel">Ends the request.</param>
+    /// <returns>The answer of the HTTP API.</returns>
+    /// <exception cref="GossipClusterException">No index fits, or the page could not be read.</exception>
+    Task<JsonElement> SearchJsonAsync(
+        string bucketType, string bucket, string query, QueryOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SearchJsonAsync)}.");
+
     /// <summary>Reads some elements of a list or sorted set, in the JSON form of the HTTP API. A decorator must pass it on.</summary>
     Task<ValuePart<JsonElement>> ReadPartJsonAsync(
         DataKey key, PartRange range, ReadOptions? options = null, CancellationToken cancel = default) =>

@@ -31,6 +31,9 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <summary>The title if a bucket type does not exist.</summary>
     public const string UnknownType = "unknown-bucket-type";
 
+    /// <summary>The title if no index fits a query.</summary>
+    public const string NoSuchIndex = "no-such-index";
+
     /// <summary>The title if a limit has too little stock.</summary>
     public const string LimitReached = "limit-reached";
 
@@ -42,6 +45,9 @@ internal sealed record Problem(string? Title, string Sentence)
 
     /// <inheritdoc cref="GossipClusterException.IsSoldOut"/>
     public bool IsSoldOut { get; private init; }
+
+    /// <inheritdoc cref="GossipClusterException.MissingIndex"/>
+    public string? MissingIndex { get; private init; }
 
     /// <summary>True if the node says that it has not applied the write, although the title leaves that open.</summary>
     public bool IsUnapplied { get; private init; }
@@ -64,6 +70,7 @@ internal sealed record Problem(string? Title, string Sentence)
             return new Problem(TextOf(json.RootElement, "title"), TextOf(json.RootElement, "detail") ?? body)
             {
                 IsSoldOut = TextOf(json.RootElement, "stock") == "sold-out",
+                MissingIndex = TextOf(json.RootElement, "title") == NoSuchIndex ? TextOf(json.RootElement, "index") : null,
                 IsUnapplied = json.RootElement.ValueKind == JsonValueKind.Object
                     && json.RootElement.TryGetProperty("applied", out var applied) && applied.ValueKind == JsonValueKind.False,
             };

@@ -21,10 +21,10 @@ public sealed class OfflineTransaction
     }
 
     /// <summary>Stores a new document. It is a condition that the key does not exist.</summary>
-    public OfflineTransaction Create<T>(string key, T document) => Add(Step.Create(key, _json.Write(document)));
+    public OfflineTransaction Create<T>(string key, T document) => Add(Step.Create(key, _json.WriteAt(key, document)));
 
     /// <summary>Stores a whole document. The cluster refuses that if somebody else has created or deleted it meanwhile.</summary>
-    public OfflineTransaction Put<T>(string key, T document) => Add(Step.Put(key, _json.Write(document)));
+    public OfflineTransaction Put<T>(string key, T document) => Add(Step.Put(key, _json.WriteAt(key, document)));
 
     /// <summary>Changes members of a document, which must exist.</summary>
     public OfflineTransaction Update<T>(string key, Action<DocumentChange<T>> change) =>
@@ -36,7 +36,7 @@ public sealed class OfflineTransaction
     /// since, the change is refused.
     /// </remarks>
     public OfflineTransaction UpdateOrCreate<T>(string key, T initial, Action<DocumentChange<T>> change) =>
-        Add(TypedWrite.Update(key, _json.Write(initial), change, _json));
+        Add(TypedWrite.Update(key, _json.WriteAt(key, initial), change, _json));
 
     /// <summary>Writes what a callback changes in the object of a document, which must exist.</summary>
     /// <remarks>

@@ -115,6 +115,13 @@ internal sealed class DocumentJson
             + "ReferenceHandler.Preserve, use setters and constructors without parameters. Or store an id or a copy in that member.");
     }
 
+    /// <summary>Writes a whole document, if its class allows this key.</summary>
+    public JsonObject WriteAt<T>(string key, T document)
+    {
+        KeyPrefixAttribute.Require(key, document);
+        return Write(document);
+    }
+
     /// <summary>Writes a document whose parts can be changed one by one.</summary>
     public JsonObject WriteForEdit<T>(T document) => Write(document, ContractFor(document), string.Empty) as JsonObject
         ?? throw new ArgumentException($"This {typeof(T).Name} is not serialized as a JSON object.", nameof(document));

@@ -100,7 +100,7 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, Doc
 
     private static bool IsNumber(Type type) => !type.IsEnum && Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal;
 
-    private DocumentMember? Property(Type type, string name)
+    public DocumentMember? Property(Type type, string name)
     {
         if (Contract.Kind != JsonTypeInfoKind.Object) return null;
 
@@ -110,13 +110,13 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, Doc
         return member is null ? null : Child(member.Name, member.Contract) with { Stored = member };
     }
 
-    private DocumentMember? Entry(Expression key)
+    public DocumentMember? Entry(Expression key)
     {
         if (Contract.Kind != JsonTypeInfoKind.Dictionary || ValueOf(key) is not { } value || NameOfKey(value) is not { } name) return null;
         return Child(name, Contract.Options.GetTypeInfo(Contract.ElementType!));
     }
 
-    private DocumentMember Child(string name, JsonTypeInfo contract) =>
+    public DocumentMember Child(string name, JsonTypeInfo contract) =>
         new(PointerTo(Pointer, name), contract, Json) { Parent = this, Name = name };
 
     private string? NameOfKey(object key)

@@ -18,12 +18,12 @@ public sealed class DocumentTransaction
 
     /// <summary>Stores a new document. It is a condition of the transaction that the key does not exist.</summary>
     public DocumentTransaction Create<T>(string key, T document, TimeSpan? timeToLive = null) =>
-        Add(new AtomicItem(key, DocumentOperation.Put(_json.Write(document))) { IfAbsent = true, TimeToLive = timeToLive });
+        Add(new AtomicItem(key, DocumentOperation.Put(_json.WriteAt(key, document))) { IfAbsent = true, TimeToLive = timeToLive });
 
     /// <summary>Stores a whole document, in place of any that exists.</summary>
     /// <remarks>To keep members that the class does not know, use <c>RunTransactionAsync</c>.</remarks>
     public DocumentTransaction Put<T>(string key, T document, string? ifMatch = null, TimeSpan? timeToLive = null) =>
-        Add(new AtomicItem(key, DocumentOperation.Put(_json.Write(document))) { IfMatch = ifMatch, TimeToLive = timeToLive });
+        Add(new AtomicItem(key, DocumentOperation.Put(_json.WriteAt(key, document))) { IfMatch = ifMatch, TimeToLive = timeToLive });
 
     /// <summary>Changes members of a document. Its guards, and that the document exists, are conditions of the transaction.</summary>
     /// <remarks>To update stored computed members too, use <c>RunTransactionAsync</c>.</remarks>

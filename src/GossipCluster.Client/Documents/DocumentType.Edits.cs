@@ -40,6 +40,7 @@ public sealed partial class DocumentType
         where T : class
     {
         ArgumentNullException.ThrowIfNull(initial);
+        KeyPrefixAttribute.Require(key, initial);
         return RunEditAsync(bucket, key, initial, edit, options, cancel);
     }
 

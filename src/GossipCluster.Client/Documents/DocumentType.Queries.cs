@@ -1,5 +1,7 @@
 using System.Linq.Expressions;
+using System.Text.Json;
 using GossipCluster.Client.Edits;
+using GossipCluster.Client.Queries;
 
 #pragma warning disable RS0026 // The type argument decides between these methods and those of the base class.
 
@@ -12,9 +14,26 @@ public sealed partial class DocumentType
     /// <exception cref="ArgumentException">The expression names nothing that is stored.</exception>
     public string PointerOf<T>(Expression<Func<T, object?>> member) => DocumentMember.Of(member, _json).Pointer;
 
+    /// <summary>Starts a query for one class. Classes that share a bucket need a <see cref="KeyPrefixAttribute"/>.</summary>
+    public DocumentQuery<T> Query<T>(string bucket)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(bucket);
+        return new DocumentQuery<T>(_client, new DataKey(_name, bucket, Key: null), new QueryExpressions(typeof(T), _json), new());
+    }
+
     /// <summary>Indexes a member in all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>
     public Task AddIndexAsync<T>(Expression<Func<T, object?>> member, CancellationToken cancel = default) =>
-        _client.AddIndexesAsync(_name, [Indexed(member).Pointer], cancel);
+        member?.Body is MethodCallExpression { Method.Name: "Select" or "SelectMany" or "ToLower" or "ToLowerInvariant" }
+            ? AddIndexAsync(DocumentIndex.On(member), cancel)
+            : _client.AddIndexesAsync(_name, [Indexed(member!).Pointer], cancel);
+
+    /// <summary>Adds an index to all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>
+    /// <exception cref="NotSupportedException">An expression cannot be translated. The message has the cure.</exception>
+    public Task AddIndexAsync<T>(DocumentIndex<T> index, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(index);
+        return _client.AddIndexesAsync(_name, [index.NameIn(_json)], cancel);
+    }
 
     /// <summary>Finds documents by an indexed member, in the order of its values. It fetches one page after another.</summary>
     /// <remarks>In a split, it returns only what its side has. To get an exception instead, set <see cref="IndexQuery.PR"/>.</remarks>
@@ -40,6 +59,13 @@ public sealed partial class DocumentType
     public Task<QueryPage<T>> QueryKeysPageAsync<T>(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
         PagesOf<T>(bucket, IndexQuery.KeyIndex, query).FullPageAsync(cancel);
 
+    internal ClassScope ScopeOf<T>() => new(typeof(T), _json);
+
+    private static WatchOptions? WithKeyPrefix<T>(string? key, WatchOptions? options) =>
+        key is null && options?.Prefix is null && KeyPrefixAttribute.Of(typeof(T)) is { } prefix
+            ? (options ?? new WatchOptions()) with { Prefix = prefix }
+            : options;
+
     private DocumentMember Indexed(LambdaExpression member)
     {
         var found = DocumentMember.Of(member, _json);
@@ -55,6 +81,18 @@ public sealed partial class DocumentType
         return PagesOf<T>(bucket, indexed.Pointer, query?.WithValues(entry.Write));
     }
 
-    private QueryPages<T> PagesOf<T>(string bucket, string index, IndexQuery? query) =>
-        PagesOf(bucket, index, query, found => Parse<T>(found.Value, bucket, found.Key));
+    /// <summary>The client drops the documents of other classes, because a node of 0.5 cannot.</summary>
+    private QueryPages<T> PagesOf<T>(string bucket, string index, IndexQuery? query)
+    {
+        var scope = ScopeOf<T>();
+        query ??= IndexQuery.All;
+        if (index == IndexQuery.KeyIndex && query.SelectsAll && scope.KeyPrefix.Length > 0) query = query with { Prefix = scope.KeyPrefix };
+        return new QueryPages<T>(query, FetchAsync, found => Parse<T>(found.Value, bucket, found.Key));
+
+        async Task<QueryPage<JsonElement>> FetchAsync(IndexQuery part, CancellationToken cancel)
+        {
+            var page = await _client.QueryJsonAsync(_name, bucket, index, part, cancel);
+            return page with { Results = [.. page.Results.Where(found => scope.Includes(found.Key, found.Value))] };
+        }
+    }
 }

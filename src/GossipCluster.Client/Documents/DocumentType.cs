@@ -51,6 +51,7 @@ public sealed partial class DocumentType : BucketType<JsonElement>
     public Task<Written<T>> PutAsync<T>(
         string bucket, string? key, T document, WriteOptions? options = null, CancellationToken cancel = default)
     {
+        KeyPrefixAttribute.Require(key, document);
         var members = _json.Write(document);
         var isOneOfSeveral = _json.DiscriminatorOf(_json.ContractFor(document).Type) is not null;
         var writing = isOneOfSeveral && key is not null
@@ -99,7 +100,7 @@ public sealed partial class DocumentType : BucketType<JsonElement>
     /// <summary>Reports changes as objects. A document that does not fit the class is <see cref="WatchEventKind.Unreadable"/>.</summary>
     public IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
         string bucket, string? key = null, WatchOptions? options = null, CancellationToken cancel = default) =>
-        WatchAsAsync(bucket, key, changed => Parse<T>(changed.Value, bucket, changed.Key), options, cancel);
+        WatchAsAsync(bucket, key, changed => Parse<T>(changed.Value, bucket, changed.Key), WithKeyPrefix<T>(key, options), cancel);
 
     private T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
 

@@ -30,6 +30,7 @@ public sealed partial class DocumentType
         options ??= MigrationOptions.None;
         if (options.ConcurrencyMax < 1) throw new ArgumentOutOfRangeException(nameof(options), "ConcurrencyMax must be 1 or more.");
 
+        options = options with { KeyPrefix = options.KeyPrefix ?? KeyPrefixAttribute.Of(typeof(T)) };
         var versioned = new VersionedEdit<T>(_json, version, from, to, edit) { ChecksClass = options.KeyPrefix is null };
         var document = new DocumentMigration(_client, versioned.StepsFor);
         return new BucketMigration(_client, new DataKey(_name, bucket, Key: null), document, options).RunAsync(cancel);

@@ -6,7 +6,10 @@ public sealed record MigrationOptions
     internal static readonly MigrationOptions None = new();
 
     /// <summary>Migrates only the keys that begin with this text. Set it if the bucket also has documents of other classes.</summary>
-    /// <value>Default: all keys, but a document fails if it shares no member with the class, apart from an id and the version.</value>
+    /// <value>
+    /// Default: the <see cref="KeyPrefixAttribute"/> of the class. Without one, all keys, but a document fails if it shares no member with
+    /// the class, apart from an id and the version.
+    /// </value>
     public string? KeyPrefix { get; init; }
 
     /// <summary>Gets a report when the keys are listed, and one after each key.</summary>

@@ -60,6 +60,8 @@ public sealed record IndexQuery
     /// <inheritdoc cref="ReadOptions.Timeout"/>
     public TimeSpan? Timeout { get; init; }
 
+    internal bool SelectsAll => !_hasEqualTo && (Prefix ?? From ?? Above ?? To ?? Below) is null;
+
     internal IndexQuery WithValues(Func<object?, JsonNode?> write)
     {
         var range = this with { From = Bound(From), Above = Bound(Above), To = Bound(To), Below = Bound(Below) };

@@ -7,7 +7,7 @@ public sealed record Found<T>(string Key, T Value);
 
 /// <summary>Some results of a query, in its order.</summary>
 /// <param name="Results">The keys with their values.</param>
-/// <param name="Next">The value for <see cref="IndexQuery.After"/>; null if no more results follow.</param>
+/// <param name="Next">The cursor for the next page, as in <see cref="IndexQuery.After"/>; null if no more results follow.</param>
 public sealed record QueryPage<T>(IReadOnlyList<Found<T>> Results, string? Next)
 {
     /// <summary>True if results may be missing because too few primaries have answered. <see cref="IndexQuery.PR"/> refuses that.</summary>

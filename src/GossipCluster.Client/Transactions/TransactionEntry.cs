@@ -44,7 +44,7 @@ internal sealed class TransactionEntry(string key, string place, DocumentJson js
         if (KeepsStored && _tracked is null) Track<T>();
         if (_tracked is { } tracked && !tracked.Class.IsInstanceOfType(document)) throw OtherClass(document.GetType());
 
-        if (!KeepsStored) _writeNew = () => json.Write(document);
+        if (!KeepsStored) _writeNew = () => json.WriteAt(key, document);
         _value = document;
         _wasGiven = true;
         _timeToLive = timeToLive ?? _timeToLive;

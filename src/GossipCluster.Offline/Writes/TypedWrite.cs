@@ -46,6 +46,7 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
         where T : class
     {
         ArgumentNullException.ThrowIfNull(edit);
+        KeyPrefixAttribute.Require(key, initial);
         return new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { CallsBack = true };
 
         Step[] Fit(JsonObject? shown)

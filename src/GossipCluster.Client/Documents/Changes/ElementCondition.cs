@@ -54,30 +54,4 @@ internal sealed class ElementCondition(LambdaExpression condition, JsonTypeInfo 
     private static ArgumentException Unsupported(LambdaExpression condition) => new(
         $"'{condition}' cannot name an element. Compare the element or its own members with values, using == and &&. "
         + "For other conditions, use EditAsync.", nameof(condition));
-
-    /// <summary>Finds out whether an expression needs the document or the element, which the client does not have.</summary>
-    private sealed class FreeParameters : ExpressionVisitor
-    {
-        private readonly HashSet<ParameterExpression> _used = [];
-
-        public static bool AreIn(Expression expression)
-        {
-            var visitor = new FreeParameters();
-            visitor.Visit(expression);
-            return visitor._used.Count > 0;
-        }
-
-        protected override Expression VisitParameter(ParameterExpression node)
-        {
-            _used.Add(node);
-            return node;
-        }
-
-        protected override Expression VisitLambda<T>(Expression<T> node)
-        {
-            Visit(node.Body);
-            _used.ExceptWith(node.Parameters);
-            return node;
-        }
-    }
 }

@@ -1,0 +1,45 @@
+using System.Text.Json;
+using GossipCluster.Client.Queries;
+
+namespace GossipCluster.Client;
+
+/// <summary>Which documents of a bucket belong to a class: those with its prefix of keys, and with its discriminator.</summary>
+internal sealed class ClassScope(Type type, DocumentJson json)
+{
+    private readonly string? _prefix = KeyPrefixAttribute.Of(type);
+    private readonly Discriminator? _discriminator = Discriminator.Of(type, json);
+
+    /// <summary>Empty if the class has none.</summary>
+    public string KeyPrefix => _prefix ?? string.Empty;
+
+    public Condition ToCondition()
+    {
+        var keys = KeyPrefix.Length == 0 ? Condition.True : new Condition.Prefix(Subject.Key, KeyPrefix);
+        if (_discriminator is null) return keys;
+
+        var isKnownByKey = !type.IsAbstract && type.IsDefined(typeof(KeyPrefixAttribute), inherit: false);
+        var discriminator = isKnownByKey ? _discriminator with { MayBeMissing = true } : _discriminator;
+        return Condition.AllOf(keys, discriminator.At(string.Empty));
+    }
+
+    /// <summary>False if a document is known to have another class. Version 0.5 has stored subclasses without a discriminator.</summary>
+    public bool Includes(string key, JsonElement document) =>
+        key.StartsWith(KeyPrefix, StringComparison.Ordinal) && _discriminator?.NamesOtherClass(document) != true;
+
+    /// <summary>If nothing marks the class, a document of another one would be read as an object with only default values.</summary>
+    public void RequirePlausible(JsonElement document, string place)
+    {
+        if (_prefix is not null || _discriminator is { MayBeMissing: false }) return;
+
+        var stored = json.ClassOf(type);
+        var names = document.EnumerateObject().Select(member => member.Name).Where(IsTelling);
+        if (!names.Any() || names.Any(name => stored.Find(name) is not null || name == _discriminator?.Name)) return;
+        if (!stored.Members.Any(member => IsTelling(member.Name)) || stored.Contract.Properties.Any(one => one.IsExtensionData)) return;
+
+        throw new InvalidOperationException(
+            $"The document {place} seems to be no {type.Name}, because it has none of its members. "
+            + "Name the keys of that class with [KeyPrefix]. An empty prefix names all keys.");
+
+        static bool IsTelling(string name) => !name.Equals("id", StringComparison.OrdinalIgnoreCase);
+    }
+}

@@ -1,0 +1,12 @@
+namespace GossipCluster.Client.Queries;
+
+/// <summary>What a condition tests, or what an order or index sorts by.</summary>
+/// <param name="Pointer">From the document, or from the element inside <see cref="Condition.SomeElement"/>.</param>
+/// <param name="IgnoresCase">Whether strings compare without regard to case.</param>
+internal readonly record struct Subject(string Pointer, bool IgnoresCase = false)
+{
+    public static Subject Key { get; } = new(IndexQuery.KeyIndex);
+}
+
+/// <summary>One part of an order or index.</summary>
+internal readonly record struct SortPart(Subject Subject, bool Descends);

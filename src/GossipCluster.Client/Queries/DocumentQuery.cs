@@ -1,0 +1,129 @@
+using System.Linq.Expressions;
+using System.Numerics;
+using System.Text.Json;
+using GossipCluster.Client.Queries;
+
+#pragma warning disable RS0026 // The type of the member decides between the sums.
+
+namespace GossipCluster.Client;
+
+/// <summary>A query for the documents of one class in one bucket. It is immutable, so one query can give both a page and a count.</summary>
+/// <remarks>
+/// The cluster runs all of it. So a method that returns results throws <see cref="NotSupportedException"/> if an expression cannot be
+/// translated, and <see cref="GossipClusterException"/> if no index fits. Both messages have the cure.
+/// </remarks>
+public sealed class DocumentQuery<T>
+{
+    private const int PageSizeMax = 1_000;
+
+    private readonly IGossipCluster _client;
+    private readonly DataKey _bucket;
+    private readonly QueryExpressions _query;
+    private readonly QueryOptions _options;
+
+    internal DocumentQuery(IGossipCluster client, DataKey bucket, QueryExpressions query, QueryOptions options)
+    {
+        _client = client;
+        _bucket = bucket;
+        _query = query;
+        _options = options;
+    }
+
+    /// <summary>Adds a condition. As in LINQ, its variables are read when the query runs.</summary>
+    public DocumentQuery<T> Where(Expression<Func<T, bool>> predicate)
+    {
+        ArgumentNullException.ThrowIfNull(predicate);
+        return With(_query with { Predicates = _query.Predicates.Add(predicate) });
+    }
+
+    /// <summary>Sorts by a member, in place of any earlier order. Null comes first, and strings compare without a culture.</summary>
+    public DocumentQuery<T> OrderBy<TMember>(Expression<Func<T, TMember>> member) => Sort(PartOf(member, descends: false));
+
+    /// <summary>Like <see cref="OrderBy"/>, with the greatest value first.</summary>
+    public DocumentQuery<T> OrderByDescending<TMember>(Expression<Func<T, TMember>> member) => Sort(PartOf(member, descends: true));
+
+    /// <summary>Sorts the documents that are equal in the order so far.</summary>
+    public DocumentQuery<T> ThenBy<TMember>(Expression<Func<T, TMember>> member) => Then(PartOf(member, descends: false));
+
+    /// <summary>Like <see cref="ThenBy"/>, with the greatest value first.</summary>
+    public DocumentQuery<T> ThenByDescending<TMember>(Expression<Func<T, TMember>> member) => Then(PartOf(member, descends: true));
+
+    /// <summary>Sorts by the keys, in place of any earlier order.</summary>
+    public DocumentQuery<T> OrderByKey() => Sort(new SortExpression(Member: null, Descends: false));
+
+    /// <summary>Like <see cref="OrderByKey"/>, with the greatest key first.</summary>
+    public DocumentQuery<T> OrderByKeyDescending() => Sort(new SortExpression(Member: null, Descends: true));
+
+    /// <summary>The same query with other options.</summary>
+    public DocumentQuery<T> With(QueryOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        return new DocumentQuery<T>(_client, _bucket, _query, options);
+    }
+
+    /// <summary>Returns a page that is full, or the last one.</summary>
+    /// <param name="size">1 to 1,000 documents.</param>
+    /// <param name="after">The <see cref="QueryPage{T}.Next"/> of the page before; null for the first page.</param>
+    /// <param name="cancel">Ends the query.</param>
+    public Task<QueryPage<T>> PageAsync(int size, string? after = null, CancellationToken cancel = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegativeOrZero(size);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(size, PageSizeMax);
+        return Pages(new IndexQuery { PageSize = size, After = after }, showsPartial: true).FullPageAsync(cancel);
+    }
+
+    /// <summary>Returns all results, and fetches one page after another.</summary>
+    public IAsyncEnumerable<Found<T>> ToAsyncEnumerable(CancellationToken cancel = default) => Pages(IndexQuery.All).AllAsync(cancel);
+
+    /// <summary>Returns all results at once.</summary>
+    public async Task<IReadOnlyList<Found<T>>> ToListAsync(CancellationToken cancel = default) =>
+        await Pages(new IndexQuery { PageSize = PageSizeMax }).AllAsync(cancel).ToListAsync(cancel);
+
+    /// <summary>Returns the first result, or null if there is none.</summary>
+    public async Task<Found<T>?> FirstOrDefaultAsync(CancellationToken cancel = default) =>
+        await Pages(new IndexQuery { PageSize = 1 }).AllAsync(cancel).FirstOrDefaultAsync(cancel);
+
+    /// <summary>Counts the results in the cluster.</summary>
+    public Task<long> CountAsync(CancellationToken cancel = default) => TotalAsync<long>(sum: null, cancel);
+
+    /// <summary>Adds up a member of the results in the cluster. Null counts as 0.</summary>
+    /// <exception cref="OverflowException">The type of the result cannot hold the sum.</exception>
+    public Task<long> SumAsync(Expression<Func<T, long?>> member, CancellationToken cancel = default) =>
+        TotalAsync<long>(member ?? throw new ArgumentNullException(nameof(member)), cancel);
+
+    /// <inheritdoc cref="SumAsync(Expression{Func{T, long?}}, CancellationToken)"/>
+    public Task<decimal> SumAsync(Expression<Func<T, decimal?>> member, CancellationToken cancel = default) =>
+        TotalAsync<decimal>(member ?? throw new ArgumentNullException(nameof(member)), cancel);
+
+    /// <summary>Adds up a member of the results in the cluster, as decimal numbers, so 0.1 and 0.2 give 0.3. Null counts as 0.</summary>
+    public Task<double> SumAsync(Expression<Func<T, double?>> member, CancellationToken cancel = default) =>
+        TotalAsync<double>(member ?? throw new ArgumentNullException(nameof(member)), cancel);
+
+    private static SortExpression PartOf(LambdaExpression member, bool descends) =>
+        new(member ?? throw new ArgumentNullException(nameof(member)), descends);
+
+    private DocumentQuery<T> Sort(SortExpression part) => With(_query with { Order = [part] });
+
+    /// <summary>No two keys are equal, so nothing sorts after them.</summary>
+    private DocumentQuery<T> Then(SortExpression part) =>
+        _query.Order is [{ Member: null }] ? this : With(_query with { Order = _query.Order.Add(part) });
+
+    private DocumentQuery<T> With(QueryExpressions query) => new(_client, _bucket, query, _options);
+
+    private Task<TNumber> TotalAsync<TNumber>(LambdaExpression? sum, CancellationToken cancel)
+        where TNumber : INumber<TNumber> =>
+        new QueryRun(_client, _bucket, _query with { Sum = sum }, _options).TotalAsync<TNumber>(cancel);
+
+    private QueryPages<T> Pages(IndexQuery first, bool showsPartial = false)
+    {
+        var run = new QueryRun(_client, _bucket, _query, _options) { ShowsPartial = showsPartial };
+        return new QueryPages<T>(first, run.FetchAsync, Parse);
+    }
+
+    private T Parse(Found<JsonElement> found)
+    {
+        var place = $"{_bucket.Bucket}/{found.Key}";
+        _query.Scope.RequirePlausible(found.Value, place);
+        return _query.Json.Read<T>(found.Value, place);
+    }
+}

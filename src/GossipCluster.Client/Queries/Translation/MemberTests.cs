@@ -1,0 +1,136 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+
+namespace GossipCluster.Client.Queries;
+
+/// <summary>Compares one member with values of the application, in the form in which the member is stored.</summary>
+internal sealed class MemberTests(QueryMember member)
+{
+    private readonly StoredForm _form = StoredForm.Of(member);
+
+    public Condition IsNull()
+    {
+        var isNull = Condition.OneOf(member.Subject, _form.Null);
+
+        // An array equals null if one of its elements does.
+        return member.IsCollection ? Condition.AllOf(isNull, new Condition.SomeElement(member.Subject, Condition.True).Negated()) : isNull;
+    }
+
+    public Condition EqualTo(object? value)
+    {
+        if (value is null) return IsNull();
+
+        RequireComparable();
+        if (value is double.NaN or float.NaN || (value is string text && !HasCaseOfMember(text))) return Condition.False;
+
+        var (json, error) = Nearest(value);
+        if (error != 0) return Condition.False;
+        return member.Type.IsEnum && !_form.IsVerbatim && ReadsAsNumber(value)
+            ? Condition.OneOf(member.Subject, json, StoredForm.NumberOf(value))
+            : Condition.OneOf(member.Subject, json);
+    }
+
+    public Condition Beyond(Side side, object? bound)
+    {
+        if (bound is null or double.NaN or float.NaN) return Condition.False;
+        if (member.Type.IsEnum && !_form.IsVerbatim && !member.Type.IsDefined(typeof(FlagsAttribute), inherit: false))
+            return NamesBeyond(side, StoredForm.NumberOf(bound));
+
+        RequireOrder();
+        if (bound is string text && !HasCaseOfMember(text)) throw Untranslatable.Because(member, "Give its bound in lower case too.");
+
+        var (json, error) = Nearest(bound);
+        return new Condition.Bound(member.Subject, side with { IncludesBound = side.Admits(error) }, json);
+    }
+
+    public Condition StartsWith(string prefix)
+    {
+        RequireVerbatim();
+        return HasCaseOfMember(prefix) ? new Condition.Prefix(member.Subject, prefix) : Condition.False;
+    }
+
+    public void RequireComparable()
+    {
+        var isUntyped = member.Type == typeof(object) || member.Type == typeof(JsonElement) || member.Type.IsAssignableTo(typeof(JsonNode));
+        if (isUntyped) throw Untranslatable.Because(member, "Give it the type of its values, such as string or decimal.");
+        if (member.Place.Contract.Kind != JsonTypeInfoKind.None) throw NoScalar();
+        if (member.Subject.IgnoresCase) RequireVerbatim();
+        if (!_form.HasOneSpelling)
+            throw Untranslatable.Because(member, "Its equal values can be stored as different texts. Store it in its standard form.");
+    }
+
+    public void RequireOrder()
+    {
+        RequireComparable();
+        if (member.Case == LetterCase.Upper) throw Untranslatable.Because(member, "For an order without case, use ToLowerInvariant.");
+        if (_form.KeepsOrder) return;
+
+        throw Untranslatable.Because(
+            member, $"Its stored form does not sort like a {member.Type.Name}. Add a computed property with a number, and use that.");
+    }
+
+    public void RequireVerbatim()
+    {
+        if (_form.IsVerbatim) return;
+        throw Untranslatable.Because(member, "It is stored converted. Add a computed property in the standard form, and use that.");
+    }
+
+    private NotSupportedException NoScalar() =>
+        Untranslatable.Because(member, "It is stored as an object or array. Use its members or elements one by one.");
+
+    private bool HasCaseOfMember(string text) => member.Case switch
+    {
+        LetterCase.Lower => text.Equals(text.ToLowerInvariant(), StringComparison.Ordinal),
+        LetterCase.Upper => text.Equals(text.ToUpperInvariant(), StringComparison.Ordinal),
+        _ => true,
+    };
+
+    /// <summary>An enum with names also reads the numbers that were stored before it got its converter.</summary>
+    private bool ReadsAsNumber(object value) => Equals(_form.TryRead(StoredForm.NumberOf(value)), AsMemberType(value));
+
+    private Condition NamesBeyond(Side side, JsonElement bound)
+    {
+        var names = _form.EnumValues().Where(value => side.Admits(Scalars.Compare(StoredForm.NumberOf(value), bound)!.Value));
+        var numbers = _form.EnumValues().All(ReadsAsNumber) ? new Condition.Bound(member.Subject, side, bound) : Condition.False;
+        return Condition.AnyOf(Condition.OneOf(member.Subject, names.Select(_form.Write)), numbers);
+    }
+
+    /// <summary>The closest value that the member can have, and how that compares with the given one.</summary>
+    /// <remarks>They differ if a double is compared with a float, or if a converter drops the fractions of a second.</remarks>
+    private (JsonElement Json, int Error) Nearest(object value)
+    {
+        if (_form.IsVerbatim && StoredForm.IsNumber(member.Type) && StoredForm.IsNumber(value.GetType())) return NearestNumber(value);
+
+        var typed = AsMemberType(value);
+        var json = _form.Write(typed);
+        if (json.ValueKind is JsonValueKind.Object or JsonValueKind.Array) throw NoScalar();
+        return (json, typed is ValueType && _form.TryRead(json) is IComparable read ? read.CompareTo(typed) : 0);
+    }
+
+    private (JsonElement Json, int Error) NearestNumber(object value)
+    {
+        if (value is not (double or float)) return (StoredForm.NumberOf(value), 0);
+
+        var exact = Convert.ToDouble(value, CultureInfo.InvariantCulture);
+        var finite = Math.Clamp(exact, double.MinValue, double.MaxValue);
+        if (member.Type != typeof(float)) return (StoredForm.NumberOf(finite), finite.CompareTo(exact));
+
+        var single = (float)Math.Clamp(exact, float.MinValue, float.MaxValue);
+        return (StoredForm.NumberOf(single), ((double)single).CompareTo(exact));
+    }
+
+    private object AsMemberType(object value)
+    {
+        if (member.Type.IsInstanceOfType(value)) return value;
+
+        var converted = ClassSamples.OrNull(() => member.Type.IsEnum
+            ? Enum.ToObject(member.Type, value)
+            : Convert.ChangeType(value, member.Type, CultureInfo.InvariantCulture));
+        var back = ClassSamples.OrNull(() => Convert.ChangeType(converted, value.GetType(), CultureInfo.InvariantCulture));
+        if (StoredForm.IsNumber(value.GetType()) && value.Equals(back)) return converted!;
+
+        throw Untranslatable.Because(member, $"Compare it with a value of the type {member.Type.Name}, and not {value.GetType().Name}.");
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace GossipCluster.Client.Queries;
+
+/// <summary>One cause for which a member can be missing, and what its class then reads.</summary>
+/// <param name="When">Tells this cause from the others.</param>
+/// <param name="Value">Undefined if it can vary, like a new id.</param>
+/// <param name="HasOwner">False if the class reads an object on the way to the member as null.</param>
+internal sealed record Absence(Condition When, JsonElement Value, bool HasOwner = true);
+
+/// <summary>Turns conditions on the values that a class reads into conditions on what is stored.</summary>
+/// <remarks>
+/// A missing <c>Address.Zip</c> has up to three values: the default of <c>Zip</c>, the one in the default of <c>Address</c>, and null
+/// if the address is null. So one default for each pointer is not enough, and the condition of an index cannot have any.
+/// </remarks>
+internal static class MissingMembers
+{
+    /// <summary>Tests of one member stay together, so that an index can narrow them.</summary>
+    public static Condition Resolve(Condition condition, IReadOnlyDictionary<string, DocumentMember> members)
+    {
+        if (OnlySubjectOf(condition) is { } only)
+            return members.TryGetValue(only.Pointer, out var member) ? Resolve(condition, only, AbsencesOf(member)) : condition;
+
+        return condition is Condition.And all
+            ? ResolveParts(all.Parts, Condition.AllOf)
+            : ResolveParts(((Condition.Or)condition).Parts, Condition.AnyOf);
+
+        Condition ResolveParts(Condition[] parts, Func<IEnumerable<Condition>, Condition> combine) => combine(parts
+            .GroupBy(OnlySubjectOf)
+            .SelectMany(group => group.Key is null ? group.ToArray() : [combine(group)])
+            .Select(part => Resolve(part, members)));
+    }
+
+    public static List<Absence> AbsencesOf(DocumentMember member)
+    {
+        if (member.Parent is not { } parent) return [];
+
+        var isMissing = new Condition.Missing(new Subject(member.Pointer));
+        var defaults = DefaultsOf(member);
+        if (parent.Parent is null) return defaults.ConvertAll(one => one with { When = Condition.AllOf(isMissing, one.When) });
+
+        var owner = new Subject(parent.Pointer);
+        var isOwnerNull = Condition.OneOf(owner, Scalars.Null);
+        var isOnlyMissing = Condition.AllOf(isMissing, Condition.AnyOf(isOwnerNull, new Condition.Missing(owner)).Negated());
+        var above = AbsencesOf(parent).Append(new Absence(isOwnerNull, Scalars.Null));
+        return [.. defaults.Select(one => one with { When = Condition.AllOf(isOnlyMissing, one.When) }), .. above.Select(Inside)];
+
+        Absence Inside(Absence outer) => outer.Value.ValueKind switch
+        {
+            JsonValueKind.Null => new Absence(outer.When, member.Stored is null ? default : Scalars.Null, HasOwner: false),
+            JsonValueKind.Object when outer.Value.TryGetProperty(member.Name!, out var value) => outer with { Value = value },
+            JsonValueKind.Object when member.Stored is { } stored => outer with { Value = Omitted(stored) },
+            _ => outer with { Value = default },
+        };
+    }
+
+    /// <summary>The different values among some absences, as far as they are known.</summary>
+    public static List<JsonElement> ValuesOf(IEnumerable<Absence> absences) =>
+    [
+        .. absences
+            .Where(one => one.HasOwner && one.Value.ValueKind != JsonValueKind.Undefined)
+            .Select(one => one.Value)
+            .DistinctBy(value => value.GetRawText(), StringComparer.Ordinal),
+    ];
+
+    private static Subject? OnlySubjectOf(Condition condition) =>
+        condition.Tests().Select(test => test.Subject).Distinct().ToList() is [var only] ? only : null;
+
+    private static Condition Resolve(Condition condition, Subject subject, List<Absence> absences)
+    {
+        if (absences.Count == 0) return condition;
+
+        var isMissing = new Condition.Missing(subject);
+        var takesMissing = condition.Holds(_ => default);
+        var failing = absences.FindAll(absence => !condition.Holds(_ => absence.Value));
+        if (failing.Count == absences.Count) return takesMissing ? Condition.AllOf(condition, isMissing.Negated()) : condition;
+        if (failing.Count == 0 && takesMissing) return condition;
+
+        return Condition.AllOf([Condition.AnyOf(condition, isMissing), .. failing.Select(absence => absence.When.Negated())]);
+    }
+
+    /// <summary>Each subclass can give an inherited member another default.</summary>
+    private static List<Absence> DefaultsOf(DocumentMember member)
+    {
+        if (member.Stored is not { } stored) return [new Absence(Condition.True, Value: default)];
+        if (member.Parent!.Contract.PolymorphismOptions is not { } hierarchy) return [new Absence(Condition.True, DefaultOf(stored))];
+
+        var kind = new Subject(DocumentMember.PointerTo(member.Parent.Pointer, hierarchy.TypeDiscriminatorPropertyName));
+        var defaults = hierarchy.DerivedTypes
+            .Where(derived => derived.TypeDiscriminator is not null)
+            .Select(derived => new Absence(
+                Condition.OneOf(kind, Discriminator.ValueOf(derived)),
+                DefaultOf(member.Json.ClassOf(derived.DerivedType).Find(stored.Name) ?? stored)))
+            .ToList();
+        if (!member.Parent.Contract.Type.IsAbstract) defaults.Add(new Absence(new Condition.Missing(kind), DefaultOf(stored)));
+        return defaults;
+    }
+
+    private static JsonElement DefaultOf(StoredMember member) =>
+        member.Owner.Constants.TryGetValue(member.Name, out var constant) ? Scalars.Of(constant) : Omitted(member);
+
+    /// <summary>The value that the serializer leaves out; undefined if it writes all.</summary>
+    private static JsonElement Omitted(StoredMember member)
+    {
+        var zero = ClassReflection.DefaultOf(member.Contract.Type);
+        var omits = member.Contract.Options.DefaultIgnoreCondition switch
+        {
+            JsonIgnoreCondition.WhenWritingDefault => true,
+            JsonIgnoreCondition.WhenWritingNull when zero is null => true,
+            _ => member.Property.ShouldSerialize is not null,
+        };
+        return omits && (zero is null || !member.IsCollection) ? JsonSerializer.SerializeToElement(zero, member.Contract) : default;
+    }
+}

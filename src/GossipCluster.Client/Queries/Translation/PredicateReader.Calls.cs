@@ -1,0 +1,108 @@
+using System.Linq.Expressions;
+
+namespace GossipCluster.Client.Queries;
+
+/// <content>The methods of strings and collections.</content>
+internal sealed partial class PredicateReader
+{
+    private static Expression[] OperandsOf(MethodCallExpression call) =>
+        [.. call.Arguments.Prepend(call.Object).OfType<Expression>().Select(CapturedValues.WithoutSpan)];
+
+    /// <summary>A method of the application can have any meaning, whatever its name is.</summary>
+    private static bool IsOfFramework(MethodCallExpression call) => ClassReflection.IsOfFramework(call.Method.DeclaringType!);
+
+    private static object? ArgumentOf(Expression argument) => CapturedValues.IsValue(argument)
+        ? CapturedValues.Of(argument)
+        : throw Untranslatable.Because(argument, $"This argument must not depend on the document. {Untranslatable.ComputeIt}");
+
+    /// <summary>Takes a comparison, a comparer or null.</summary>
+    private static bool IgnoresCase(object? how, Expression call) => how switch
+    {
+        null or StringComparison.Ordinal => false,
+        StringComparison.OrdinalIgnoreCase => true,
+        IEqualityComparer<string?> comparer when StringComparer.IsWellKnownOrdinalComparer(comparer, out var ignores) => ignores,
+        _ => throw Untranslatable.Because(call, "The cluster knows no cultures or other comparers. Use Ordinal or OrdinalIgnoreCase."),
+    };
+
+    private Condition Call(MethodCallExpression call)
+    {
+        var operands = OperandsOf(call);
+        var isOfText = operands[0].Type == typeof(string);
+        return (call.Method.Name, operands) switch
+        {
+            ("Equals", [var left, var right]) when IsOfFramework(call) || call.Object?.Type == right.Type =>
+                AreEqual(left, right, how: null, call),
+            _ when !IsOfFramework(call) => throw Untranslatable.Because(call, $"The cluster cannot run it. {Untranslatable.ComputeIt}"),
+            ("Equals", [var left, var right, var how]) when isOfText => AreEqual(left, right, ArgumentOf(how), call),
+            ("Equals", [var comparer, var left, var right]) => AreEqual(left, right, ArgumentOf(comparer), call),
+            ("StartsWith", [var text, var prefix]) when isOfText => StartsWith(text, prefix, how: null, call),
+            ("StartsWith", [var text, var prefix, var how]) when isOfText => StartsWith(text, prefix, ArgumentOf(how), call),
+            ("IsNullOrEmpty", [var text]) => Condition.AnyOf(Equal(text, value: null), Equal(text, string.Empty)),
+            ("Contains" or "EndsWith", _) when isOfText =>
+                throw Untranslatable.Because(call, "There is no search inside a text. Use StartsWith, or store its words in a list."),
+            ("Contains", [var collection, var item]) => Contains(collection, item, comparer: null, call),
+            ("Contains", [var collection, var item, var comparer]) => Contains(collection, item, ArgumentOf(comparer), call),
+            ("ContainsKey", [var entries, var key]) => new Condition.Missing(Use(root.Find(entries).Entry(key)).Subject).Negated(),
+            ("Any", [var collection]) => HasElements(collection),
+            ("Any" or "Exists", [var collection, LambdaExpression predicate]) => Some(collection, predicate, expected: true),
+            ("All" or "TrueForAll", [var collection, LambdaExpression predicate]) => Some(collection, predicate, expected: false).Negated(),
+            ("Any" or "Exists" or "All" or "TrueForAll", _) => throw Untranslatable.Because(call, "Write its condition as a lambda."),
+            _ => throw Untranslatable.Because(call, $"The cluster cannot run it. {Untranslatable.ComputeIt}"),
+        };
+    }
+
+    private Condition AreEqual(Expression left, Expression right, object? how, Expression call)
+    {
+        var (named, value, _) = SidesOf(left, right, call);
+        return Equal(named, value, IgnoresCase(how, call));
+    }
+
+    private Condition StartsWith(Expression text, Expression prefix, object? how, Expression call)
+    {
+        var start = ArgumentOf(prefix)?.ToString() ?? throw Untranslatable.Because(call, "The prefix is null.");
+        return Test(text, tests => tests.StartsWith(start), IgnoresCase(how, call));
+    }
+
+    private Condition Contains(Expression collection, Expression item, object? comparer, Expression call)
+    {
+        if (CapturedValues.IsValue(collection))
+        {
+            var list = CapturedValues.Of(collection);
+            var values = CapturedValues.ElementsOf(list, call);
+            var ignoresCase = IgnoresCase(comparer ?? CollectionAccess.OwnComparerOf(list), call);
+            return Test(item, tests => Condition.AnyOf(values.Select(tests.EqualTo)), ignoresCase);
+        }
+
+        var member = Use(root.Find(collection));
+        var element = member.Element();
+        var ofElement = new PredicateReader(element, used).TestsOf(element, IgnoresCase(comparer ?? member.Place.Stored?.Comparer, call));
+        return SomeElementOf(member, ofElement.EqualTo(ArgumentOf(item)));
+    }
+
+    /// <summary>The condition that the predicate has the expected result for some element.</summary>
+    private Condition Some(Expression collection, LambdaExpression predicate, bool expected)
+    {
+        if (CapturedValues.IsValue(collection))
+        {
+            var values = CapturedValues.ElementsOf(CapturedValues.Of(collection), collection);
+            return Condition.AnyOf(values.Select(value => Read(Expecting(CapturedValues.Apply(predicate, value)))));
+        }
+
+        var member = Use(root.Find(collection));
+        var reader = new PredicateReader(member.Element(predicate.Parameters[0]), used);
+        return SomeElementOf(member, reader.ReadWhole(Expecting(predicate.Body)));
+
+        Expression Expecting(Expression body) => expected ? body : Expression.Not(body);
+    }
+
+    private Condition HasElements(Expression collection)
+    {
+        var element = root.Find(collection).Element();
+        return SomeElementOf(Use(element.Collection!), Condition.True);
+    }
+
+    private static Condition SomeElementOf(QueryMember collection, Condition inner) =>
+        inner.IsFalse ? inner : new Condition.SomeElement(collection.Subject, inner);
+
+    private bool IsFrameworkCollection(Expression owner) => ClassReflection.IsOfFramework(owner.Type) && root.Find(owner).IsCollection;
+}

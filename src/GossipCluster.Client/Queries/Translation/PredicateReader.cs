@@ -1,0 +1,89 @@
+using System.Linq.Expressions;
+
+namespace GossipCluster.Client.Queries;
+
+/// <summary>Translates a predicate on a document, or on an element, into a condition on its JSON.</summary>
+/// <param name="root">The member of the predicate's parameter.</param>
+/// <param name="used">Gets each member that is tested.</param>
+internal sealed partial class PredicateReader(QueryMember root, List<QueryMember> used)
+{
+    private Dictionary<string, DocumentMember> Members { get; init; } = new(StringComparer.Ordinal);
+
+    /// <exception cref="NotSupportedException">A part cannot be translated. The message has the cure.</exception>
+    public static Condition ReadAll(IEnumerable<LambdaExpression> predicates, DocumentJson json, List<QueryMember> used)
+    {
+        var members = new Dictionary<string, DocumentMember>(StringComparer.Ordinal);
+        var all = Condition.True;
+        foreach (var predicate in predicates)
+        {
+            var reader = new PredicateReader(QueryMember.DocumentOf(predicate, json), used) { Members = members };
+            all = reader.Both(all, predicate.Body);
+        }
+
+        return MissingMembers.Resolve(all, members);
+    }
+
+    private Condition ReadWhole(Expression body) => MissingMembers.Resolve(Read(body), Members);
+
+    private Condition Read(Expression part) => part switch
+    {
+        _ when CapturedValues.IsValue(part) => Condition.Of((bool)CapturedValues.Of(part)!),
+        BinaryExpression { NodeType: ExpressionType.AndAlso or ExpressionType.And } both => Both(Read(both.Left), both.Right),
+        BinaryExpression { NodeType: ExpressionType.OrElse or ExpressionType.Or } either => Either(Read(either.Left), either.Right),
+        BinaryExpression { NodeType: ExpressionType.Coalesce } flag => Equal(flag, value: true),
+        BinaryExpression comparison => Compare(comparison),
+        UnaryExpression { NodeType: ExpressionType.Not } not => Negate(Read(not.Operand)),
+        ConditionalExpression choice => Choose(Read(choice.Test), choice),
+        TypeBinaryExpression { NodeType: ExpressionType.TypeIs } test => IsOfClass(test),
+        MemberExpression { Member.Name: "HasValue", Expression: { } owner } when Nullable.GetUnderlyingType(owner.Type) is not null =>
+            TestsOf(owner).IsNull().Negated(),
+        MemberExpression { Member.Name: "IsEmpty", Expression: { } owner } when IsFrameworkCollection(owner) =>
+            HasElements(owner).Negated(),
+        MethodCallExpression { Method.Name: not "get_Item" } call => Call(call),
+        _ => TestsOf(part).EqualTo(true),
+    };
+
+    private Condition Both(Condition left, Expression right) => left.IsFalse ? left : Condition.AllOf(left, Read(right));
+
+    /// <summary>In <c>filter == null || x.Name == filter.Name</c>, the right side must not be evaluated without a filter.</summary>
+    private Condition Either(Condition left, Expression right) => left.IsTrue ? left : Condition.AnyOf(left, Read(right));
+
+    private Condition Choose(Condition test, ConditionalExpression choice) =>
+        Condition.AnyOf(Both(test, choice.IfTrue), Both(test.Negated(), choice.IfFalse));
+
+    /// <summary>"Is false" fixes a member of an index, so that the next one gives the order. "Is not true" does not.</summary>
+    private Condition Negate(Condition condition)
+    {
+        if (condition is not Condition.In { Values: [var only] } test || !bool.TryParse(only.GetRawText(), out var flag))
+            return condition.Negated();
+
+        var isPlainFlag = Members.GetValueOrDefault(test.Subject.Pointer)?.Contract.Type == typeof(bool);
+        return isPlainFlag ? Condition.OneOf(test.Subject, Scalars.Of(!flag)) : condition.Negated();
+    }
+
+    private Condition IsOfClass(TypeBinaryExpression test)
+    {
+        var member = Use(root.Find(test.Expression));
+        if (test.TypeOperand.IsAssignableFrom(member.Type))
+            return member is { Collection: null, Place.Parent: null } ? Condition.True : new MemberTests(member).IsNull().Negated();
+        if (Discriminator.Of(test.TypeOperand, member.Place.Json) is not { MayBeMissing: false } discriminator)
+            throw Untranslatable.Because(test, $"Give {member.Type.Name} a [JsonDerivedType] for {test.TypeOperand.Name}.");
+
+        // The default of a missing member has a discriminator too.
+        var kind = member.Place.Child(discriminator.Name, member.Place.Contract);
+        Members[kind.Pointer] = kind;
+        return discriminator.At(member.Place.Pointer);
+    }
+
+    private MemberTests TestsOf(Expression member, bool ignoresCase = false) => TestsOf(root.Find(member), ignoresCase);
+
+    private MemberTests TestsOf(QueryMember member, bool ignoresCase) =>
+        new(Use(ignoresCase ? member with { Case = LetterCase.Ignored } : member));
+
+    private QueryMember Use(QueryMember member)
+    {
+        used.Add(member);
+        Members[member.Place.Pointer] = member.Place;
+        return member;
+    }
+}
