@@ -19,6 +19,11 @@ public sealed record AtomicItem(string Key, Operation? Operation = null)
 
     /// <inheritdoc cref="WriteOptions.TimeToLive"/>
     public TimeSpan? TimeToLive { get; init; }
+
+    /// <summary>In place of an operation: stores the next number of a counter at a JSON pointer. The result is that number.</summary>
+    public (string Counter, string Into)? Number { get; init; }
+
+    internal bool OnlyReads => this is { Operation: null, Deletes: false, Number: null };
 }
 
 /// <content>Requests on several keys of an atomic bucket.</content>
@@ -38,7 +43,7 @@ public sealed partial class GossipClusterClient
         using var response = await SendAsync(
             HttpMethod.Post, $"{new DataKey(bucketType, bucket, null).BucketPath}/batch", body.ToJsonString(), context: null,
             repeatable: true, cancel, makesId: idempotencyKey is null, id: idempotencyKey,
-            onlyReads: items.All(item => item is { Operation: null, Deletes: false }));
+            onlyReads: items.All(item => item.OnlyReads));
         await ThrowUnlessDoneAsync(response, cancel);
 
         using var document = await ParseAsync(response, cancel);
@@ -50,7 +55,8 @@ public sealed partial class GossipClusterClient
         var entry = new JsonObject { ["key"] = item.Key };
         if (item.Operation is { } operation) entry["op"] = operation.Json.DeepClone();
         if (item.Deletes) entry["delete"] = true;
-        if (item is { Operation: null, Deletes: false }) entry["read"] = true;
+        if (item.Number is var (counter, into)) entry["number"] = new JsonObject { ["counter"] = counter, ["into"] = into };
+        if (item.OnlyReads) entry["read"] = true;
         if (item.IfMatch is { } tag and not AbsentTag) entry["if_match"] = tag;
         if (item.IfAbsent || item.IfMatch == AbsentTag) entry["if_none_match"] = "*";
         if (item.TimeToLive is { } time) entry["ttl"] = JsonNode.Parse(QueryText.SecondsOf(time));
@@ -60,5 +66,6 @@ public sealed partial class GossipClusterClient
     /// <summary>A write has no tag. It gets one that matches nothing, because null would remove a later condition.</summary>
     private static Datum<JsonElement> DatumOf(AtomicItem item, JsonElement result) => result.TryGetProperty("value", out var value)
         ? new(Exists: true, value.Clone(), Context: null) { ETag = TextOrNull(result, "etag") }
+        : result.TryGetProperty("number", out var number) ? new(Exists: true, number.Clone(), Context: null) { ETag = string.Empty }
         : new(Exists: item.Operation is not null, default, Context: null) { ETag = item.Operation is null ? AbsentTag : string.Empty };
 }

@@ -82,6 +82,9 @@ public sealed class GossipClusterException : Exception
     public bool IsConditionFailed =>
         Title is Problem.ConditionFailed or Problem.GuardFailed or Problem.LocalGuardFailed && !MayHaveBeenApplied;
 
+    /// <summary>True if another document has the same value in a unique index, and nothing was changed.</summary>
+    public bool IsDuplicate => Title == Problem.DuplicateValue && !MayHaveBeenApplied;
+
     internal bool IsRead { get; init; }
 
     /// <summary>Whether another attempt was sent and got no answer from a node.</summary>

@@ -22,6 +22,9 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <summary>A guard has failed that only one primary has checked.</summary>
     public const string LocalGuardFailed = "local-guard-failed";
 
+    /// <summary>The title if a write would break a unique index.</summary>
+    public const string DuplicateValue = "duplicate-value";
+
     /// <summary>The cluster has nodes that would not understand the write.</summary>
     public const string OlderNodes = "older-nodes";
 

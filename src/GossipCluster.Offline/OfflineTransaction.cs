@@ -1,5 +1,7 @@
+using System.Linq.Expressions;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Writes;
 
 #pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
@@ -62,6 +64,17 @@ public sealed class OfflineTransaction
     {
         ArgumentNullException.ThrowIfNull(initial);
         return Add(TypedWrite.Edit(_bucket.Name, key, initial, edit, mode, _json));
+    }
+
+    /// <summary>Lets the cluster store the next number of a counter in a document. The device shows it after its next sync.</summary>
+    /// <param name="key">The document.</param>
+    /// <param name="member">An <c>int</c> or <c>long</c> that is still 0 or null.</param>
+    /// <param name="counter">The key of the counter, which is a document of this bucket. Its first number creates it.</param>
+    public OfflineTransaction AssignNumber<T>(string key, Expression<Func<T, long?>> member, string counter)
+    {
+        ChangeLimits.RequireName(counter);
+        var (_, into) = new AssignedNumber(key, member, counter, _json).Item.Number!.Value;
+        return Add(Step.Number(key, counter, into));
     }
 
     /// <summary>Deletes a document. It is no error if there is none.</summary>

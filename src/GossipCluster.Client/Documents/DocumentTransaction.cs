@@ -1,3 +1,5 @@
+using System.Linq.Expressions;
+
 namespace GossipCluster.Client;
 
 /// <summary>Writes to documents of one atomic bucket. They are sent by the commit, run in order, and all take effect or none.</summary>
@@ -8,6 +10,7 @@ public sealed class DocumentTransaction
     private readonly DataKey _bucket;
     private readonly DocumentJson _json;
     private readonly List<(AtomicItem, TypedChange?)> _items = [];
+    private readonly List<AssignedNumber> _numbers = [];
 
     internal DocumentTransaction(IGossipCluster client, DataKey bucket, DocumentJson json)
     {
@@ -30,6 +33,18 @@ public sealed class DocumentTransaction
     public DocumentTransaction Update<T>(string key, Action<DocumentChange<T>> change, string? ifMatch = null) =>
         Add(new AtomicItem(key) { IfMatch = ifMatch ?? "*" }, DocumentChange<T>.Of(change, _json));
 
+    /// <summary>Stores the next number of a counter in a document, which must exist at this step. Numbers have no gaps.</summary>
+    /// <param name="key">The document.</param>
+    /// <param name="member">An <c>int</c> or <c>long</c> that is still 0 or null.</param>
+    /// <param name="counter">The key of the counter, which is a document of this bucket. Its first number creates it.</param>
+    /// <param name="number">Has the number after the commit.</param>
+    public DocumentTransaction AssignNumber<T>(string key, Expression<Func<T, long?>> member, string counter, out AssignedNumber number)
+    {
+        number = new AssignedNumber(key, member, counter, _json);
+        _numbers.Add(number);
+        return Add(number.Item);
+    }
+
     /// <summary>Deletes a document. Without <paramref name="ifMatch"/>, it is no error if there is none.</summary>
     public DocumentTransaction Delete(string key, string? ifMatch = null) => Add(new AtomicItem(key) { Deletes = true, IfMatch = ifMatch });
 
@@ -44,9 +59,13 @@ public sealed class DocumentTransaction
     /// <param name="idempotencyKey">To repeat a commit yourself, as with <see cref="WriteOptions.IdempotencyKey"/>.</param>
     /// <param name="cancel">Stops waiting. The transaction may still take effect.</param>
     /// <exception cref="GossipClusterException">A condition or guard has failed, a write was refused, or there was no answer.</exception>
-    public Task CommitAsync(Guid? idempotencyKey = null, CancellationToken cancel = default) => _items.Count == 0
-        ? Task.CompletedTask
-        : new TypedBatch(_client, _bucket, [.. _items], idempotencyKey).RunAsync(cancel);
+    public async Task CommitAsync(Guid? idempotencyKey = null, CancellationToken cancel = default)
+    {
+        if (_items.Count == 0) return;
+
+        var results = await new TypedBatch(_client, _bucket, [.. _items], idempotencyKey).RunAsync(cancel);
+        AssignedNumber.Learn(_numbers, results);
+    }
 
     /// <summary>Like <see cref="CommitAsync"/>, but returns false if a condition or guard has failed. Nothing was changed then.</summary>
     public async Task<bool> TryCommitAsync(Guid? idempotencyKey = null, CancellationToken cancel = default)

@@ -22,8 +22,8 @@ internal sealed class AtomicBucket(IGossipCluster client, string type, string na
         return keys.Zip(results).ToDictionary(StringComparer.Ordinal);
     }
 
-    /// <summary>Returns false if the batch has not taken effect and never will, so that the transaction can run again.</summary>
-    public async Task<bool> TryWriteAsync(AtomicItem[] items, CancellationToken cancel)
+    /// <summary>Returns null if the batch has not taken effect and never will, so that the transaction can run again.</summary>
+    public async Task<IReadOnlyList<Datum<JsonElement>>?> TryWriteAsync(AtomicItem[] items, CancellationToken cancel)
     {
         var id = Guid.CreateVersion7(client.Clock.GetUtcNow());
         try
@@ -40,20 +40,35 @@ internal sealed class AtomicBucket(IGossipCluster client, string type, string na
             var isApplied = await FindOutcomeAsync(id, cancel);
             if (isApplied == false) _lostWrites++;
             if (isApplied is null || _lostWrites > LostWritesMax) throw;
-            return isApplied.Value;
+            if (!isApplied.Value) return null;
+
+            return Array.Exists(items, item => item.Number is not null) ? await RecallAsync(items, id, unknown, cancel) : [];
         }
     }
 
-    private async Task<bool> TrySendAsync(AtomicItem[] items, Guid? id, CancellationToken cancel)
+    /// <summary>Repeats a batch that has taken effect, which returns its earlier results.</summary>
+    private async Task<IReadOnlyList<Datum<JsonElement>>> RecallAsync(
+        AtomicItem[] items, Guid id, GossipClusterException unknown, CancellationToken cancel)
     {
         try
         {
-            await client.AtomicBatchAsync(type, name, items, id, cancel);
-            return true;
+            return await client.AtomicBatchAsync(type, name, items, id, cancel);
+        }
+        catch (GossipClusterException failed)
+        {
+            throw unknown.Saying($"The transaction has committed, but its numbers are unknown. Read its documents. {failed.Sentence}");
+        }
+    }
+
+    private async Task<IReadOnlyList<Datum<JsonElement>>?> TrySendAsync(AtomicItem[] items, Guid? id, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.AtomicBatchAsync(type, name, items, id, cancel);
         }
         catch (GossipClusterException refused) when (refused.IsConditionFailed)
         {
-            return false;
+            return null;
         }
     }
 

@@ -1,3 +1,6 @@
+using System.Linq.Expressions;
+using System.Text.Json;
+
 namespace GossipCluster.Client;
 
 /// <summary>The documents of one run of a transaction's callback. When the callback ends, their differences are committed.</summary>
@@ -8,6 +11,7 @@ public sealed class ObjectTransaction
     private readonly DocumentJson _json;
     private readonly CancellationToken _cancel;
     private readonly Dictionary<string, TransactionEntry> _entries = new(StringComparer.Ordinal);
+    private readonly List<AssignedNumber> _numbers = [];
     private readonly Lock _gate = new();
     private bool _hasEnded;
 
@@ -18,9 +22,12 @@ public sealed class ObjectTransaction
         _cancel = cancel;
     }
 
+    /// <summary>In the order in which the callback has asked for them.</summary>
+    internal IReadOnlyList<AssignedNumber> Numbers => _numbers;
+
     /// <summary>Reads a document. What you change in the object is committed. A second read returns the same object.</summary>
     /// <returns>Null if there is no such document.</returns>
-    /// <exception cref="System.Text.Json.JsonException">The document does not fit the class.</exception>
+    /// <exception cref="JsonException">The document does not fit the class.</exception>
     public async Task<T?> ReadAsync<T>(string key)
         where T : class
     {
@@ -59,10 +66,35 @@ public sealed class ObjectTransaction
         lock (_gate) EntryOf(key).Create(document, timeToLive);
     }
 
+    /// <summary>Lets the commit store the next number of a counter in a document. Numbers have no gaps, and cause no conflicts.</summary>
+    /// <remarks>After the commit, the transaction's object of that key has the number too.</remarks>
+    /// <param name="key">The document.</param>
+    /// <param name="member">An <c>int</c> or <c>long</c> that is still 0 or null.</param>
+    /// <param name="counter">The key of the counter, which is a document of this bucket. Its first number creates it.</param>
+    /// <exception cref="InvalidOperationException">The transaction has neither read nor created such a document.</exception>
+    public AssignedNumber AssignNumber<T>(string key, Expression<Func<T, long?>> member, string counter)
+        where T : class
+    {
+        var number = new AssignedNumber(key, member, counter, _json);
+        lock (_gate)
+        {
+            if (EntryOf(key).ValueAs<T>() is null)
+                throw new InvalidOperationException($"The transaction has no document '{key}' to number. Create or read it first.");
+
+            _numbers.Add(number);
+        }
+
+        return number;
+    }
+
     /// <summary>Deletes a document. It is no error if there is none.</summary>
     public void Delete(string key)
     {
-        lock (_gate) EntryOf(key).Delete();
+        lock (_gate)
+        {
+            EntryOf(key).Delete();
+            _numbers.RemoveAll(number => number.Item.Key == key);
+        }
     }
 
     /// <summary>Refuses all later calls, whose changes would be lost.</summary>
@@ -73,6 +105,13 @@ public sealed class ObjectTransaction
             _hasEnded = true;
             return [.. _entries.Values];
         }
+    }
+
+    /// <summary>Takes the results of the commit.</summary>
+    internal void LearnNumbers(IReadOnlyList<Datum<JsonElement>> results)
+    {
+        AssignedNumber.Learn(_numbers, results);
+        foreach (var number in _numbers) number.CopyTo(_entries[number.Item.Key].ValueAs<object>()!);
     }
 
     private TransactionEntry EntryOf(string key)

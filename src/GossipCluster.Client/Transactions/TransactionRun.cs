@@ -37,18 +37,23 @@ internal sealed class TransactionRun<TResult>(
             return default;
         }
 
-        return (await TryCommitAsync(transaction.End(), cancel), result);
+        return (await TryCommitAsync(transaction, transaction.End(), cancel), result);
     }
 
-    private Task<bool> TryCommitAsync(TransactionEntry[] entries, CancellationToken cancel) =>
+    private Task<bool> TryCommitAsync(ObjectTransaction transaction, TransactionEntry[] entries, CancellationToken cancel) =>
         OlderNodes.SendAsync(bucket.Client, async form =>
         {
             var writes = entries.SelectMany(entry => entry.Writes(form)).ToList();
-            if (writes.Count == 0) return await AreConsistentAsync(entries, cancel);
+            if (writes.Count == 0 && transaction.Numbers.Count == 0) return await AreConsistentAsync(entries, cancel);
 
             var written = writes.Select(write => write.Key).ToHashSet(StringComparer.Ordinal);
             var onlyRead = entries.Where(entry => entry.Read is not null && !written.Contains(entry.Key));
-            if (await bucket.TryWriteAsync([.. onlyRead.Select(entry => entry.Condition()), .. writes], cancel)) return true;
+            writes.AddRange(transaction.Numbers.Select(number => number.Item));
+            if (await bucket.TryWriteAsync([.. onlyRead.Select(entry => entry.Condition()), .. writes], cancel) is { } results)
+            {
+                transaction.LearnNumbers(results);
+                return true;
+            }
 
             await ThrowIfCreatedExistsAsync(entries, cancel);
             return false;

@@ -30,7 +30,7 @@ public sealed class OfflineStep
     /// <summary>How the device names the element at each star of the path: by its value, or by some members, such as its id.</summary>
     public IReadOnlyList<JsonElement> Matches { get => field ??= ElementPath.MatchesIn($"{Pointer}/{MovedToken}"); init; }
 
-    /// <summary>The new value, the patch, the amount or the array of new elements. A delete, remove or move has none.</summary>
+    /// <summary>The new value, the patch, the amount or the array of new elements. A delete, remove, move or number has none.</summary>
     public JsonElement Value { get; init; }
 
     /// <summary>The path as the device has sent it. Parsed matches take many times its memory, and few rules ask for them.</summary>
@@ -90,4 +90,7 @@ public enum OfflineStepKind
 
     /// <summary>An extended step that moves an element within its array.</summary>
     Move,
+
+    /// <summary>An extended step that stores the next number. It is listed for the document, and for <c>/last</c> of the counter.</summary>
+    Number,
 }

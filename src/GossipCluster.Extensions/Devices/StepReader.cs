@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Client.Devices;
+using GossipCluster.Client.Edits;
 using static GossipCluster.Extensions.Devices.StepChecks;
 
 namespace GossipCluster.Extensions.Devices;
@@ -75,8 +76,8 @@ internal sealed class StepReader(List<OfflineStep> steps, bool isExtended)
     {
         foreach (var member in MembersOf(operation, "operations", "must list objects"))
         {
-            var isKnown = member.Name is "key" or "op" or "delete" or "if_match" or "if_none_match";
-            Require(isKnown, member.Name, "is not allowed. An operation can have key, op, delete, if_match and if_none_match");
+            var isKnown = member.Name is "key" or "op" or "number" or "delete" or "if_match" or "if_none_match";
+            Require(isKnown, member.Name, "is not allowed. An operation can have key, op, number, delete, if_match and if_none_match");
         }
 
         Require(operation.TryGetProperty("key", out var name), "key", "is missing in an operation");
@@ -86,6 +87,13 @@ internal sealed class StepReader(List<OfflineStep> steps, bool isExtended)
 
         var deletes = delete.ValueKind == JsonValueKind.True;
         var edits = operation.TryGetProperty("op", out var edit) && edit.ValueKind != JsonValueKind.Null;
+        if (operation.TryGetProperty("number", out var number))
+        {
+            Require(!deletes && !edits, key, "needs an operation of its own for a number");
+            ReadNumber(key, number);
+            return;
+        }
+
         Require(deletes != edits, key, "needs either op or \"delete\":true");
         if (deletes)
         {
@@ -97,5 +105,21 @@ internal sealed class StepReader(List<OfflineStep> steps, bool isExtended)
         var onlyCreates = hasTag && TextOf(tag, "if_none_match") == "*";
         Require(edit.ValueKind == JsonValueKind.Object, "op", "must be an object");
         new EditSteps(key, onlyCreates ? OfflineStepKind.Create : OfflineStepKind.Replace, steps) { IsExtended = isExtended }.Read(edit);
+    }
+
+    private void ReadNumber(string key, JsonElement number)
+    {
+        const string Form = "must be an object with counter and into";
+        Require(isExtended, "number", "needs \"extended\":true");
+        Require(MembersOf(number, "number", Form).Count() == 2, "number", Form);
+        Require(number.TryGetProperty("counter", out var counter), "number", Form);
+        Require(number.TryGetProperty("into", out var into), "number", Form);
+
+        var path = TextOf(into, "into");
+        Require(path.StartsWith('/') && !ElementMatch.IsIn(path), "into", "must be a JSON pointer to a member outside arrays");
+        if (steps.Count > StepsMax) return;
+
+        steps.Add(new OfflineStep { Key = key, Kind = OfflineStepKind.Number, Path = path });
+        steps.Add(new OfflineStep { Key = TextOf(counter, "counter"), Kind = OfflineStepKind.Number, Path = "/last" });
     }
 }

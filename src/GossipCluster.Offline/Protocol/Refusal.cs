@@ -15,6 +15,9 @@ internal sealed record Refusal(string Error, string Message)
 
     public static Refusal DocumentTooLarge(string key) => new("document-too-large", $"The document '{key}' is too large for devices.");
 
+    public static Refusal AwaitsNumber(string key) =>
+        new("awaits-number", $"The document '{key}' waits for its number, which a put would overwrite. Edit it, or sync first.");
+
     /// <summary>The exception that the client throws if a node refuses a write for this reason.</summary>
     public GossipClusterException ToException() => new(Failure.Refused, Message)
     {

@@ -69,6 +69,11 @@ internal static class RequestJson
         {
             json.WriteBoolean("delete", true);
         }
+        else if (step.Kind == StepKind.Number)
+        {
+            json.WritePropertyName("number");
+            json.WriteRawValue(step.Json!, skipInputValidation: true);
+        }
         else
         {
             json.WritePropertyName("op");

@@ -14,6 +14,9 @@ internal enum StepKind
     Put,
     Edit,
     Delete,
+
+    /// <summary>Lets the cluster store the next number of a counter. Until then, the document looks the same.</summary>
+    Number,
 }
 
 /// <summary>What a change does to one document. <paramref name="Json"/> is the document or the edit, and null for a delete.</summary>
@@ -54,6 +57,12 @@ internal sealed record Step(string Key, StepKind Kind, string? Json)
     public static Step Edit(string key, JsonObject edit) => new(key, StepKind.Edit, edit.ToJsonString(Compact));
 
     public static Step Delete(string key) => new(key, StepKind.Delete, Json: null);
+
+    public static Step Number(string key, string counter, string into)
+    {
+        var number = new JsonObject { ["counter"] = counter, ["into"] = into };
+        return new Step(key, StepKind.Number, number.ToJsonString(Compact)) { Fallback = Fallback.Wait };
+    }
 
     public JsonObject Parse() => JsonNode.Parse(Json!, documentOptions: new() { MaxDepth = DepthMax })!.AsObject();
 }

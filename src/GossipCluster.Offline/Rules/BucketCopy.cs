@@ -126,6 +126,10 @@ internal sealed partial class BucketCopy
 
     private Step Prepare(Step step, DocumentDraft draft, bool putsCreate, bool wasSeen)
     {
+        var replaces = draft.Document is not null && (step.Kind == StepKind.Put || step.StoresWhole);
+        if (replaces && _outbox.Views.GetValueOrDefault(step.Key)?.AwaitsNumber() == true)
+            throw Refusal.AwaitsNumber(step.Key).ToException();
+
         if (step.Kind == StepKind.Edit) step = GuardedAgainstTwins(step, draft.Document);
         if (step.Kind == StepKind.Put && draft.Document is null && putsCreate) step = step with { Kind = StepKind.Create };
         if (step.Kind == StepKind.Edit && wasSeen && _rules.EditsNeverCreate) step = WithoutCreation(step);

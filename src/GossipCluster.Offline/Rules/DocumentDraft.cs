@@ -25,6 +25,7 @@ internal sealed class DocumentDraft(JsonObject? document)
             StepKind.Create when checksGuards && Document is not null => new Refusal(Problem.ConditionFailed, "It exists already."),
             StepKind.Put when Document is null => new Refusal(Problem.ConditionFailed, "It does not exist."),
             StepKind.Edit => Edit(new ParsedEdit(step), checksGuards || step.IsRepair),
+            StepKind.Number => Document is null ? new Refusal(Problem.NotFound, "It does not exist.") : null,
             StepKind.Delete => Replace(null),
             _ => Replace(step.Parse()),
         };

@@ -17,6 +17,7 @@ internal sealed class DocumentView
     private const int UncachedStepsMax = 4;
 
     private readonly SortedList<long, Block> _blocks = new(capacity: 1);
+    private List<long>? _numberings;
     private int _stepCount;
     private bool _isCached;
     private JsonObject? _cached;
@@ -40,6 +41,7 @@ internal sealed class DocumentView
         _stepCount++;
         if (step.Kind == StepKind.Create) Creations.Add(id);
         if (step.Kind is StepKind.Create or StepKind.Put || step.StoresWhole) Puts.Add(id);
+        if (step.Kind == StepKind.Number) _numberings = [.. _numberings ?? [], id];
         if (step.OnlyDefaults) return;
 
         _origins?.Apply(id, step);
@@ -58,10 +60,13 @@ internal sealed class DocumentView
         if (block.IsEmpty) _blocks.Remove(id / BlockIdsMax);
         Creations.RemoveAll(creation => creation == id);
         Puts.RemoveAll(put => put == id);
+        _numberings?.RemoveAll(numbering => numbering == id);
         Invalidate();
     }
 
     public bool Has(Step step) => _blocks.Values.Any(block => block.Has(step));
+
+    public bool AwaitsNumber() => _numberings is [_, ..];
 
     public void Invalidate()
     {

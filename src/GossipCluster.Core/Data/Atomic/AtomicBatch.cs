@@ -1,3 +1,4 @@
+using System.Text;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
@@ -12,20 +13,42 @@ namespace GossipCluster.Core.Data.Atomic;
 /// <param name="Operation">The change and its conditions.</param>
 /// <param name="TimeToLive">As for a single write.</param>
 /// <param name="ReturnsValue">True if the client wants the value after this operation.</param>
-public sealed record BatchStep(string Name, Operation.Conditional Operation, TimeToLive? TimeToLive, bool ReturnsValue);
+public sealed record BatchStep(string Name, Operation.Conditional Operation, TimeToLive? TimeToLive, bool ReturnsValue)
+{
+    /// <summary>Gives the key a number, after <see cref="Operation"/>. The step then returns that number, and no value.</summary>
+    public Numbering? Numbering { get; init; }
+
+    /// <inheritdoc cref="Operation.Needs"/>
+    public Capability? Needs => Numbering is null ? Operation.Needs : Capability.Searches;
+
+    internal bool HasReply => ReturnsValue || Numbering is not null;
+}
 
 /// <summary>Applies operations in order. If one is refused, none takes effect.</summary>
 public sealed record AtomicBatch : OnBucket
 {
     internal const byte WireCode = 249;
 
+    // In the place of the flag that says whether a step returns its value.
+    private const int ReturnsNumber = 2;
+
+    private static readonly Form<(bool IsValue, Numbering? Numbering)> ReplyForm = new(
+        (ref reader) => reader.ReadInt(ReturnsNumber, "what a step returns") is var kind and not ReturnsNumber
+            ? (kind == 1, null)
+            : (false, Numbering.Form.Read(ref reader)),
+        (writer, reply) =>
+        {
+            writer.WriteCount(reply.Numbering is not null ? ReturnsNumber : reply.IsValue ? 1 : 0);
+            if (reply.Numbering is not null) Numbering.Form.Write(writer, reply.Numbering);
+        });
+
     private static readonly Form<Conditional> ConditionalForm = new(Conditional.Read, (writer, operation) => operation.Write(writer));
 
     internal static readonly Form<BatchStep> StepForm = Forms.Fields(
         Forms.Text(Key.NameBytesMax).Where(name => name.Length > 0, "a key"), ConditionalForm, Forms.OptionalValue(TimeToLive.Form),
-        Forms.Flag,
-        (name, operation, timeToLive, returnsValue) => new BatchStep(name, operation, timeToLive, returnsValue),
-        step => (step.Name, step.Operation, step.TimeToLive, step.ReturnsValue));
+        ReplyForm,
+        (name, operation, timeToLive, reply) => new BatchStep(name, operation, timeToLive, reply.IsValue) { Numbering = reply.Numbering },
+        step => (step.Name, step.Operation, step.TimeToLive, (step.ReturnsValue, step.Numbering)));
 
     internal static readonly Form<AtomicBatch> Form = Forms.Fields(
         Forms.Number(0, byte.MaxValue, "a data type").Where(type => ItemPath.IsType((byte)type), "a data type"), Forms.ListOf(StepForm),
@@ -37,15 +60,15 @@ public sealed record AtomicBatch : OnBucket
         : base(type)
     {
         Steps = steps;
-        OnlyReads = steps.All(step => step.Operation.Inner is null);
-        Grows = !steps.All(step => step.Operation.OnlyRemoves);
+        OnlyReads = steps.All(step => step.Operation.Inner is null && step.Numbering is null);
+        Grows = !steps.All(step => step.Operation.OnlyRemoves && step.Numbering is null);
     }
 
     /// <summary>The operations.</summary>
     public IReadOnlyList<BatchStep> Steps { get; }
 
     /// <inheritdoc/>
-    public override Capability? Needs => Steps.Max(step => step.Operation.Needs);
+    public override Capability? Needs => Steps.Max(step => step.Needs);
 
     internal override byte Code => WireCode;
 
@@ -59,12 +82,18 @@ public sealed record AtomicBatch : OnBucket
         for (var i = 0; i < Steps.Count; i++)
         {
             if (OperationValidator.Check(Type!.Value, Steps[i].Operation, depth, ref budget) is { } error) return RefusalOf(i, error);
+            if (Steps[i].Numbering?.Check(Type.Value, Steps[i].Name, ref budget) is { } bad) return RefusalOf(i, bad);
         }
 
         return null;
     }
 
     internal override void Write(WireWriter writer) => Form.Write(writer, this);
+
+    /// <summary>The keys that the batch names, including counters.</summary>
+    internal IEnumerable<Key> KeysIn(Key bucket) => Steps.Select(step => step.Name)
+        .Union(Steps.Select(step => step.Numbering?.Counter).OfType<string>(), StringComparer.Ordinal)
+        .Select(name => bucket.AtomicSibling(Encoding.UTF8.GetBytes(name)));
 
     /// <summary>Adds to the error of an operation which one it is.</summary>
     internal OperationError RefusalOf(int index, OperationError error) =>

@@ -13,7 +13,7 @@ public sealed record BatchResult : OperationResult
     internal static readonly Form<BatchResult> Form =
         RedisReplies.Form.As(states => new BatchResult(states.Items), result => result._states);
 
-    // In the form in which receipts store them: a string for each state, or nil.
+    // In the form in which receipts store them: a string for each state, a number, or nil.
     private readonly RedisReplies _states;
 
     internal BatchResult(IReadOnlyList<RedisReply> states) => _states = new RedisReplies(states);
@@ -25,6 +25,9 @@ public sealed record BatchResult : OperationResult
 
     /// <summary>One key for each operation. Its value is null if the key does not exist, or was not asked for.</summary>
     public IEnumerable<KeyReader> ReadKeys() => _states.Items.Select(Read);
+
+    /// <summary>For each operation, the number that its <see cref="Numbering"/> has given; null for other operations.</summary>
+    public IEnumerable<long?> ReadNumbers() => _states.Items.Select(reply => (reply as RedisReply.Whole)?.Value);
 
     internal override void Write(WireWriter writer) => Form.Write(writer, this);
 

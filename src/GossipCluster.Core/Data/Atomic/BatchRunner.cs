@@ -42,6 +42,11 @@ internal static class BatchRunner
             if (await Apply(bucket, batch.Type!.Value, key, step) is { } error) return batch.RefusalOf(i, error);
 
             if (replies is not null) replies[i] = step.ReturnsValue ? await StateOf(bucket, key) : RedisReply.Nil;
+            if (step.Numbering is null) continue;
+
+            var (number, refusal) = await step.Numbering.Run(bucket, key, step.TimeToLive);
+            if (refusal is not null) return batch.RefusalOf(i, refusal);
+            if (replies is not null) replies[i] = new RedisReply.Whole(number);
         }
 
         return null;
@@ -52,7 +57,7 @@ internal static class BatchRunner
     /// </summary>
     private static async Sliced<OperationError?> KeepReplies(BucketDraft bucket, AtomicBatch batch, RedisReply[] replies)
     {
-        if (bucket.Context.Id is not { } id || batch.OnlyReads || !batch.Steps.Any(step => step.ReturnsValue)) return null;
+        if (bucket.Context.Id is not { } id || batch.OnlyReads || !batch.Steps.Any(step => step.HasReply)) return null;
 
         // The time in an id can be ahead of this node's clock.
         var isKept = await Receipts.Store(bucket, KeyOf(bucket, id, RepliesName), number: 0, replies, 2 * bucket.RetryWindow);
@@ -69,7 +74,7 @@ internal static class BatchRunner
     /// <summary>Null without an idempotency key. If the result has no delta and no error, the batch has taken effect before.</summary>
     private static async Sliced<StageResult?> KeepReceipt(BucketDraft bucket, AtomicBatch batch)
     {
-        if (bucket.Context.Id is not { } id || batch.OnlyReads) return null;
+        if (bucket.Context.Id is not { } id || batch.OnlyReads || !bucket.Rules.FindsReceipts) return null;
 
         // The time until a given moment differs in each attempt.
         var changes = new AtomicBatch(batch.Type!.Value, [.. batch.Steps.Select(step => step with { TimeToLive = null })]);

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Hashing;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
@@ -126,6 +127,17 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     /// <summary>The size of the items of a name.</summary>
     public int BytesOf(Key name) => drafts.BytesOf(drafts.HomeOf(name));
+
+    /// <summary>The JSON of a key, with or without the changes of the draft. It is empty if the key has no document.</summary>
+    public async Sliced<ReadOnlyMemory<byte>> ReadDocument(Key key, bool isDrafted = true)
+    {
+        var tree = isDrafted ? drafts.TreeOf(key) : drafts.Durable.TreeOf(key);
+        if (tree.IsEmpty) return ReadOnlyMemory<byte>.Empty;
+
+        var walk = new ValueWalk(tree, drafts.Table, KeyNotes.Of(tree, drafts.Table, Now));
+        await walk.Run(slicer);
+        return ValueReader.ValueOf(walk.Value) is DocumentValue document ? document.Json : default;
+    }
 
     /// <summary>Lets two names exchange their values, without a copy.</summary>
     public async Sliced Swap(Key one, Key other)

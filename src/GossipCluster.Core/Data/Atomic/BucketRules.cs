@@ -25,6 +25,9 @@ internal sealed record BucketRules
     /// <summary>An export waits until its replica has only whole transactions.</summary>
     public bool ExportsWaitForCut { get; init; } = true;
 
+    /// <summary>The next number follows those that the same proposal gives.</summary>
+    public bool CountsInDrafts { get; init; } = true;
+
     /// <summary>The rules that a replica follows.</summary>
     public static BucketRules In(ReplicaOptions options) => options.Features.Find<BucketRules>() ?? Standard;
 }

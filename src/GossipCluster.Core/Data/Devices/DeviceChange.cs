@@ -28,11 +28,12 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
     internal DeviceChange Checked(OperationLimits limits) =>
         (Refusal ?? RefuseSteps(limits)) is { } refusal ? this with { Steps = [], Refusal = refusal.Shortened() } : this;
 
+    private static bool Writes(BatchStep step) => step is { Operation.Inner: EditDocument or Operation.Delete } or { Numbering: not null };
+
     private ChangeRefusal? RefuseSteps(OperationLimits limits)
     {
         if (Steps.Any(step => Encoding.UTF8.GetByteCount(step.Name) is 0 or > Key.NameBytesMax)) return BadName;
-        if (Steps.Any(step => step.ReturnsValue || step.Operation.Inner is not (EditDocument or Operation.Delete)))
-            return BadStep;
+        if (Steps.Any(step => step.ReturnsValue || !Writes(step))) return BadStep;
 
         var error = OperationValidator.Check(DataType.Document, new AtomicBatch(DataType.Document, Steps), limits);
         return error is null ? null : ChangeRefusal.Of(error, Steps);
@@ -72,6 +73,8 @@ public sealed record ChangeRefusal(string Error, string Message)
         OperationProblem.NoParent or OperationProblem.WrongKind => "document-mismatch",
         OperationProblem.CounterOverflow => "counter-overflow",
         OperationProblem.TooLarge => "operation-too-large",
+        OperationProblem.NumberChanged => "number-changed",
+        OperationProblem.Duplicate => "duplicate-value",
         OperationProblem.TooDeep => "too-deep",
         _ => "bad-operation",
     };

@@ -52,7 +52,7 @@ public sealed record SyncDevice : OnDevices
 
     /// <inheritdoc/>
     public override Capability? Needs =>
-        IsExtended ? Capability.Elements : Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
+        Changes.SelectMany(change => change.Steps).Max(step => step.Needs) ?? (IsExtended ? Capability.Elements : null);
 
     /// <summary>If its own batch changes the bucket, the request runs again. That saves the device a round trip.</summary>
     internal override Patience Patience => new() { ForChange = WaitTime, RunsAgain = true };

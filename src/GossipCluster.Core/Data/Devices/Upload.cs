@@ -1,4 +1,3 @@
-using System.Text;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
@@ -50,11 +49,11 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
 
         var drafts = bucket.Drafts;
         var start = drafts.Savepoint;
-        var keys = change.Steps.Select(step => bucket.Key.AtomicSibling(Encoding.UTF8.GetBytes(step.Name))).ToHashSet();
+        var batch = new AtomicBatch(DataType.Document, change.Steps);
+        var keys = batch.KeysIn(bucket.Key).ToHashSet();
         var bytesBefore = keys.ToDictionary(key => key, drafts.BytesOf);
         var countBefore = keys.Count(drafts.HasValue);
 
-        var batch = new AtomicBatch(DataType.Document, change.Steps);
         var error = await BatchRunner.ApplyAll(bucket, batch, replies: null);
         var addedCount = keys.Count(drafts.HasValue) - countBefore;
         var refusal = error is not null ? ChangeRefusal.Of(error, change.Steps)

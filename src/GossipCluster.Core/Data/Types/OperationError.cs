@@ -67,6 +67,12 @@ public enum OperationProblem
 
     /// <summary>The same without a decision. An earlier attempt of the write may have taken effect on another node.</summary>
     LocalGuardFailed,
+
+    /// <summary>A member that shall get the next number of a counter has another number already.</summary>
+    NumberChanged,
+
+    /// <summary>Another key has the same value in a unique index.</summary>
+    Duplicate,
 }
 
 /// <summary>Says why an operation was refused.</summary>

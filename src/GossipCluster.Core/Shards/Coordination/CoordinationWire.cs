@@ -32,7 +32,7 @@ public static class CoordinationWire
         Number(0, (int)RefusalReason.MemoryFull, "the reason of a refusal").As(number => (RefusalReason)number, reason => (int)reason);
 
     private static readonly Form<OperationError> Error = Fields(
-        Number(0, (int)OperationProblem.LocalGuardFailed, "the problem of an operation"), Text(SentenceBytesMax), Type,
+        Number(0, (int)OperationProblem.Duplicate, "the problem of an operation"), Text(SentenceBytesMax), Type,
         (problem, sentence, type) => new OperationError((OperationProblem)problem, sentence, type), error => ((int)error.Problem, error.Sentence, error.Type));
 
     private static readonly Form<int> Copies = Number(0, byte.MaxValue, "a number of nodes");

@@ -28,12 +28,13 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
     private static readonly Refusal NotABatch = new(400, "bad-batch", "A batch must be a JSON object of the form {\"operations\":[…]}.");
 
     private static readonly Refusal BadEntry = Refusal.BadBatchEntry(
-        "It must be an object with the string key, and exactly one of op, \"read\":true and \"delete\":true. "
-        + "It can have if_match and if_none_match, and with an op also \"replace\":true and a ttl in seconds.");
+        "It must be an object with the string key, and exactly one of op, number, \"read\":true and \"delete\":true. "
+        + "A number has the strings counter and into. "
+        + "An operation can have if_match and if_none_match, and with an op also \"replace\":true and a ttl in seconds.");
 
     private static readonly Refusal BadChange = new(
         400, "bad-operation",
-        "A change is an array of objects with a key, and either op or \"delete\":true. They can have if_match and if_none_match.");
+        "A change is an array of objects with a key, and op, number or \"delete\":true. They can have if_match and if_none_match.");
 
     private static readonly Refusal TtlInChange = new(400, "bad-operation", "'ttl' is not allowed in the change of a device.");
 
@@ -113,7 +114,7 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         if (isOfDevice && entry is { Ttl: not null }) return TtlInChange;
         if (isOfDevice && entry is not { IsValid: true, Read: false, Replace: false }) return BadChange;
         if (entry is not { IsValid: true }) return BadEntry;
-        if (isOfDevice && !entry.Delete && entry.Key!.Contains('\0', StringComparison.Ordinal)) return UnreachableKey;
+        if (isOfDevice && !entry.Delete && entry.HasNul) return UnreachableKey;
         if (!type.TryKey(bucket, entry.Key!, out _, out var badKey)) return Refusal.BadKey(badKey);
         if (Conditions.Parse(HeaderOf(entry.IfMatch), HeaderOf(entry.IfNoneMatch), out var conditions) is { } badTag) return badTag;
 
@@ -131,8 +132,9 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
         }
 
         var operation = new Operation.Conditional(change) { IfMatch = conditions.IfMatch, IfNoneMatch = conditions.IfNoneMatch };
-        var returnsValue = entry.Read || (returnsBodies && !entry.Delete);
-        steps.Add(new BatchStep(entry.Key!, operation, StoreGateway.TimeToLiveOf(type, timeToLive), returnsValue));
+        var returnsValue = entry.Read || (returnsBodies && entry.Op is not null);
+        var step = new BatchStep(entry.Key!, operation, StoreGateway.TimeToLiveOf(type, timeToLive), returnsValue);
+        steps.Add(entry.Number is null ? step : step with { Numbering = entry.Number });
         return null;
     }
 
@@ -146,9 +148,16 @@ internal sealed class AtomicBatchParser(StoreGateway gateway, BucketType type, s
     }
 
     private sealed record Entry(
-        string? Key, Range? Op, bool Read, bool Delete, bool Replace, int? Ttl, string? IfMatch, string? IfNoneMatch)
+        string? Key, Range? Op, bool Read, bool Delete, bool Replace, int? Ttl, string? IfMatch, string? IfNoneMatch, Numbering? Number)
     {
         [JsonIgnore]
-        public bool IsValid => Key is not null && (Op is null ? Read != Delete && !Replace && Ttl is null : !Read && !Delete);
+        public bool IsValid => Key is not null && ActionCount == 1
+            && (Op is not null || (!Replace && Ttl is null))
+            && Number is null or { Counter: not null, Into: not null };
+
+        [JsonIgnore]
+        public bool HasNul => (Key + Number?.Counter).Contains('\0', StringComparison.Ordinal);
+
+        private int ActionCount => (Op is null ? 0 : 1) + (Number is null ? 0 : 1) + (Read ? 1 : 0) + (Delete ? 1 : 0);
     }
 }

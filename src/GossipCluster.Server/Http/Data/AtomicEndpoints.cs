@@ -39,6 +39,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
     /// <remarks>
     /// They run in order, and all of them take effect or none. `if_match` and `if_none_match` take an `etag` or `*`. The header
     /// `Idempotency-Key` covers the whole batch. Each result has the `value` and `etag` of a read, or with `returnbody` of a write.
+    /// `"number":{"counter":KEY,"into":POINTER}` in place of `op` gives a document the next number, and its result has that `number`.
     /// </remarks>
     internal async Task<IResult> RunAsync(HttpContext http)
     {
@@ -135,10 +136,11 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
             bytes > ReplyMemory.SmallBytes ? await ReplyMemory.OfProcess.ReserveAsync(bytes, parameters.Timeout, http.Abort) : null;
         var json = new JsonBuffer();
         json.Raw("{\"results\":["u8);
-        foreach (var state in results.ReadKeys())
+        foreach (var (state, number) in results.ReadKeys().Zip(results.ReadNumbers()))
         {
             json.Comma().Raw((byte)'{');
             if (state.Value is { } value) Write(json, value, state.ExpiresAt);
+            if (number is { } given) json.Name("number"u8).Number(given);
             json.Raw((byte)'}');
         }
 

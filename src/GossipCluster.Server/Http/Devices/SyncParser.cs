@@ -80,7 +80,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
                 refusal = new ChangeRefusal(bad.Title, bad.Sentence);
                 steps.Clear();
             }
-            else if (!isExtended && steps.Exists(step => step.Operation.Needs is not null))
+            else if (!isExtended && steps.Exists(step => step.Needs is not null))
             {
                 // An endpoint of 0.5 shows a match to its rules as if it were the name of a member.
                 refusal = new ChangeRefusal(SyncError.NotExtended.Error, SyncError.NotExtended.Message);

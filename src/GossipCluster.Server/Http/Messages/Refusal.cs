@@ -156,6 +156,8 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     {
         OperationProblem.NotPresent when error.Type == DataType.Document => new Refusal(404, "not-found", error.Sentence),
         OperationProblem.NoParent or OperationProblem.WrongKind => new Refusal(409, "document-mismatch", error.Sentence),
+        OperationProblem.NumberChanged => new Refusal(409, "number-changed", error.Sentence),
+        OperationProblem.Duplicate => new Refusal(409, "duplicate-value", error.Sentence),
         OperationProblem.GuardFailed => new Refusal(412, "guard-failed", error.Sentence),
         OperationProblem.LocalGuardFailed => new Refusal(412, "local-guard-failed", error.Sentence),
         OperationProblem.NotPresent => new Refusal(412, "not-present", error.Sentence),
