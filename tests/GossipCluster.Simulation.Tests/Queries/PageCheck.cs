@@ -14,11 +14,7 @@ namespace GossipCluster.Simulation.Tests.Queries;
 /// </remarks>
 internal sealed class PageCheck(Simulation world, SimNode at, Search search, Query query, IReadOnlyList<Key> keys)
 {
-    private readonly DotSet[][] _clocks = ClocksOf(world);
-    private readonly Dictionary<Key, int> _writeCounts =
-        keys.ToDictionary(key => key, key => world.Oracles[world.PartitionOf(key)].WritesOf(key).Count);
-
-    private readonly Ring _ring = at.Ring;
+    private readonly QuorumViews _views = new(world, at, query, keys);
     private readonly IComparer<byte[]> _order = search.IsDescending ? IndexPosition.Descending : IndexPosition.Ascending;
     private byte[]? _end;
 
@@ -40,48 +36,15 @@ internal sealed class PageCheck(Simulation world, SimNode at, Search search, Que
 
     private void CheckUnread(Key key, bool isPartial)
     {
-        var partition = world.PartitionOf(key);
-        var oracle = world.Oracles[partition];
-        var now = world.Clock(at).ToUnixTimeMilliseconds();
-        var primaries = _ring.PreferenceList(partition).RegionsFor(at.Name).First().Take(query.Quorum.N).ToList();
-        var isMissed = QuorumClocks(partition, primaries, isPartial).Distinct()
-            .All(clock => IsOnPage(search.PositionOf(key, oracle.ValueAt(clock, key, now))));
-        var mayLackPartition = at.Ring.Version != _ring.Version || (isPartial && !primaries.Contains(at.Name));
-        if (world.Checks.Excuses(Promise.QueriesMissNothing, isMissed && (mayLackPartition || HasChanged(key, partition)))) return;
+        var isMissed = _views.ValuesOf(key, isPartial, [world.Clock(at)]).All(value => IsOnPage(search.PositionOf(key, value)));
+        if (world.Checks.Excuses(Promise.QueriesMissNothing, isMissed && _views.IsUncertain(key, isPartial))) return;
 
         world.Checks.That(Promise.QueriesMissNothing, !isMissed, $"{search} at {at.Name} has missed {key}");
-    }
-
-    /// <summary>What each set of nodes with a read quorum had when the query began. For a partial page, its own node is enough.</summary>
-    private IEnumerable<DotSet> QuorumClocks(int partition, List<NodeName> primaries, bool isPartial)
-    {
-        for (var set = 1; set < 1 << world.Nodes.Count; set++)
-        {
-            var members = Enumerable.Range(0, world.Nodes.Count).Where(node => ((set >> node) & 1) != 0).ToList();
-            var answering = members.Select(node => world.Nodes[node].Name).Intersect(primaries).ToList();
-            if (answering.Count < Math.Min(query.Quorum.R, primaries.Count) && !(isPartial && answering.Contains(at.Name))) continue;
-            yield return members.Aggregate(DotSet.Empty, (all, node) => all.Union(_clocks[partition][node]));
-        }
-    }
-
-    private bool HasChanged(Key key, int partition)
-    {
-        var oracle = world.Oracles[partition];
-
-        // A write during the query is in no clock if it was lost with its disk.
-        if (oracle.WritesOf(key).Skip(_writeCounts[key]).Any(write => write.HadNoCopy)) return true;
-
-        var dots = oracle.WritesOf(key).Aggregate(DotSet.Empty, (all, write) => all.Union(oracle.Present(write)));
-        var before = _clocks[partition].Select(clock => oracle.Present(clock).Intersect(dots));
-        return !before.SequenceEqual(world.Nodes.Select(node => oracle.Present(node.ClockOf(partition)).Intersect(dots)));
     }
 
     private bool IsOnPage(byte[]? position) => position is not null
         && (query.After is null || _order.Compare(position, query.After) > 0)
         && (_end is null || _order.Compare(position, _end) <= 0);
-
-    private static DotSet[][] ClocksOf(Simulation world) =>
-        [.. Enumerable.Range(0, world.Plan.Partitions).Select(partition => world.Nodes.Select(node => node.ClockOf(partition)).ToArray())];
 
     private static string NamesOf(IEnumerable<QueryMatch> matches) => string.Join(' ', matches.Select(match => match.Key.Name));
 }

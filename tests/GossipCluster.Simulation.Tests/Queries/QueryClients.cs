@@ -77,7 +77,7 @@ internal sealed class QueryClients(Simulation world, IReadOnlyList<Key> keys, st
     }
 
     /// <summary>An index that has followed all changes must equal one that is built now.</summary>
-    private void CheckIndexes(SimNode node)
+    public void CheckIndexes(SimNode node)
     {
         foreach (var durable in node.Protocols.Select(protocol => protocol.Replica.Durable))
         {
@@ -85,7 +85,8 @@ internal sealed class QueryClients(Simulation world, IReadOnlyList<Key> keys, st
             {
                 var scanned = new ReplicaIndex(index.Definition, durable.Table, world.IndexRules);
                 while (!scanned.IsBuilt) scanned.BuildStep(durable.Keys);
-                var isEqual = index.HasSums == scanned.HasSums && EntriesOf(index).SequenceEqual(EntriesOf(scanned));
+                var isEqual = index.HasSums == scanned.HasSums && EntriesOf(index).SequenceEqual(EntriesOf(scanned))
+                    && keys.All(key => index.NeedsRead(key.NameBytes, key) == scanned.NeedsRead(key.NameBytes, key));
                 world.Checks.That(Promise.IndexesEqualScans, isEqual, $"{index.Definition} of {node.Name} differs from a scan");
             }
         }

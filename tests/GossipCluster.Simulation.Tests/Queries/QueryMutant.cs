@@ -30,6 +30,12 @@ public enum QueryMutant
 
     /// <summary>A query of an atomic bucket relies on a quorum of indexes.</summary>
     TrustQuorumForDecisions,
+
+    /// <summary>The replica with the greatest clock answers alone, although another has concurrent changes.</summary>
+    TrustGreatestClock,
+
+    /// <summary>The proposer searches only its index, which lacks the earlier commands of the same decision.</summary>
+    IgnoreDrafts,
 }
 
 /// <summary>The rules of indexes, with one broken if the run asks for it.</summary>
@@ -37,7 +43,14 @@ internal sealed class SimIndexRules(QueryMutant mutant) : IndexRules
 {
     public override bool TrustsOneCopy => mutant == QueryMutant.AskOneCopy;
 
-    public override bool ComparesSums => mutant != QueryMutant.TrustLocalSums;
+    public override bool ComparesSums => mutant is not (QueryMutant.TrustLocalSums or QueryMutant.TrustGreatestClock);
+
+    public override bool SearchesDrafts => mutant != QueryMutant.IgnoreDrafts;
+
+    /// <summary>True to end each search after one entry, so that a few documents need many rounds.</summary>
+    public bool HasShortSearches { get; init; }
+
+    public override int SearchBytesMax => HasShortSearches ? 1 : base.SearchBytesMax;
 
     public override bool DecidesFirst => mutant != QueryMutant.TrustQuorumForDecisions;
 

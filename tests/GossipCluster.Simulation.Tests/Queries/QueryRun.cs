@@ -6,26 +6,35 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 namespace GossipCluster.Simulation.Tests.Queries;
 
 /// <summary>Clients edit and query so many documents that results have several pages, under all faults of the simulation.</summary>
-internal sealed class QueryRun : ISeededRun
+internal class QueryRun : ISeededRun
 {
     private const int Steps = 130;
     private const int ValueMax = 5;
 
-    private static readonly Key[] Keys = [.. Enumerable.Range(0, 8).Select(number => Key.Of("orders", "b", $"d{number}"))];
+    protected static readonly Key[] Keys = [.. Enumerable.Range(0, 8).Select(number => Key.Of("orders", "b", $"d{number}"))];
 
     private readonly Random _random;
     private readonly QueryClients _queries;
 
     public QueryRun(int seed, QueryMutant mutant = QueryMutant.None, bool trace = false)
+        : this(seed, new SimIndexRules(mutant), ["/v", "/o/v", IndexList.Keys], trace)
+    {
+    }
+
+    protected QueryRun(int seed, SimIndexRules rules, string[] indexes, bool trace)
     {
         _random = new Random(seed);
         var plan = SimPlan.Of(seed);
         plan = plan with { StartsSynced = true, DelayMax = Math.Min(plan.DelayMax, 80), EventsMax = 200_000 };
-        World = new Simulation(seed % 23 == 0 ? plan.InRegions() : plan, trace) { IndexRules = new SimIndexRules(mutant) };
-        _queries = new QueryClients(World, Keys, ["/v", "/o/v", IndexList.Keys], ValueMax);
+        World = new Simulation(seed % 23 == 0 ? plan.InRegions() : plan, trace) { IndexRules = rules };
+        _queries = new QueryClients(World, Keys, indexes, ValueMax);
     }
 
     public Simulation World { get; }
+
+    protected Random Random => _random;
+
+    protected QueryClients Queries => _queries;
 
     private string Number => $"{_random.Next(ValueMax)}";
 
@@ -44,19 +53,23 @@ internal sealed class QueryRun : ISeededRun
         }
 
         World.Quiesce();
-        _queries.CheckEnd();
+        CheckEnd();
     }
+
+    protected virtual void BeginQuery() => _queries.Begin();
+
+    protected virtual void CheckEnd() => _queries.CheckEnd();
 
     private void Step()
     {
         var choice = _random.Next(100);
         if (choice < 40) Write(Keys[_random.Next(Keys.Length)], NextOperation());
-        else if (choice < 60) _queries.Begin();
+        else if (choice < 60) BeginQuery();
         else if (choice < 85) World.Housekeeping();
         else World.Nemesis();
     }
 
-    private Operation NextOperation() => _random.Next(12) switch
+    protected virtual Operation NextOperation() => _random.Next(12) switch
     {
         0 => Operation.Delete.Instance,
         1 or 2 => NewDocument(),
@@ -68,7 +81,7 @@ internal sealed class QueryRun : ISeededRun
         _ => Edit("/v", Set(Number)),
     };
 
-    private Operation NewDocument() => Put($"{{'v':{Number},'o':{{'v':[{Number}]}}}}");
+    protected virtual Operation NewDocument() => Put($"{{'v':{Number},'o':{{'v':[{Number}]}}}}");
 
     private void Write(Key key, Operation operation)
     {

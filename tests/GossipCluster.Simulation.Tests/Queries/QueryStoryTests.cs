@@ -57,7 +57,7 @@ public sealed class QueryStoryTests
         Declare();
         IncrementOnBothSides(times: 5);
 
-        Assert.Equal(QueryFailures.SumsDiffer, Ask(A, Between(25, 25)));
+        Assert.Equal(QueryFailures.CopiesDiffer, Ask(A, Between(25, 25)));
 
         _story.Sync(A, B);
         Assert.Equal("a", Keys(A, Between(25, 25)));

@@ -20,6 +20,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
     // The hashes of the keys with KeyTuples.NeedsRead.
     private readonly HashSet<ulong> _needingRead = [];
+    private readonly bool[] _mayLack = new bool[IndexShape.PartsMax];
     private TupleFinder? _finder;
     private ulong _builtUpTo;
     private int _sumCount;
@@ -47,6 +48,9 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
     /// <summary>False if no entry has the kind of a <see cref="TimeOrder"/>.</summary>
     public bool MayHaveTimes => _mayHaveTimes;
+
+    /// <summary>False if no document lacks a member after the first.</summary>
+    public bool MayLack(int part) => _mayLack[part];
 
     /// <summary>False if the only entry of a key shows all that a read of its indexed members would show.</summary>
     public bool NeedsRead(ReadOnlySpan<byte> name, Key bucket) =>
@@ -158,6 +162,13 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
 
         _mayHaveTimes |= tuple[0] == (byte)TimeOrder.ByMoment;
         if (tuple.AsSpan().SequenceEqual(IndexShape.TupleOfLongArrays)) _longArrayCount += isAdded ? 1 : -1;
+        else if (isAdded) NoteMissing(tuple);
+    }
+
+    private void NoteMissing(byte[] tuple)
+    {
+        for (var part = 1; part < Shape.Parts.Count; part++)
+            _mayLack[part] |= Shape.Parts[part].ValueIn(Shape.Skip(tuple, part)).SequenceEqual(IndexValue.Missing);
     }
 
     private bool IsOfType(Key key) => key.TypeBytes.SequenceEqual(_type) && !key.IsHidden;

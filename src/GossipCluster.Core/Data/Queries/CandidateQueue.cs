@@ -30,22 +30,17 @@ internal readonly record struct Candidate(
 internal sealed class CandidateQueue(SearchTask task)
 {
     private readonly IndexPath _path = task.Plan.Path;
-    private readonly byte[] _bucket = ReplicaIndex.PrefixOf(task.Bucket).ToArray();
+    private readonly RunReader _reader = new(task.Plan.Path, ReplicaIndex.PrefixOf(task.Bucket).ToArray());
     private readonly PriorityQueue<Head, byte[]> _heads = new(task.Plan.Path.Order);
 
     public bool IsEmpty => _heads.Count == 0;
 
     public void Add(IndexRun run, List<SearchedIndex> sources)
     {
-        var positions = task.After is { } after ? run.Positions.After(after) : run.Positions;
-        if (positions.IsEmpty) return;
-
-        var low = run.EntryAt(_bucket, positions.Low);
-        var high = run.EntryAt(_bucket, positions.High);
+        var rest = task.After is { } after ? run with { Positions = run.Positions.After(after) } : run;
         foreach (var source in sources)
         {
-            if (run.IsOfTimes && !source.Index.MayHaveTimes) continue;
-            Advance(new Head(source) { Run = run, Entries = source.Entries.Between(low, high, _path.IsDescending).GetEnumerator() });
+            if (!run.IsOfTimes || source.Index.MayHaveTimes) Advance(new Head(source, _reader.Read(source, rest).GetEnumerator(), default));
         }
     }
 
@@ -53,42 +48,25 @@ internal sealed class CandidateQueue(SearchTask task)
     public void Add(Key key, byte[] position, SearchedIndex source)
     {
         if (task.After is null || _path.Order.Compare(position, task.After) > 0)
-            _heads.Enqueue(new Head(source) { NameLength = key.NameBytes.Length }, position);
+            _heads.Enqueue(new Head(source, Entries: null, key), position);
     }
 
     public Candidate Take()
     {
         _heads.TryDequeue(out var head, out var position);
-        var name = position.AsMemory(^head!.NameLength);
-        if (head.Entries is null) return new Candidate(head.Source, position!, name, Entry: default, IsFresh: false);
+        if (head!.Entries is null) return new Candidate(head.Source, position!, head.Key.NameBytes.ToArray(), default, IsFresh: false);
 
-        var entry = head.Entries.Current.AsMemory(_bucket.Length);
-        var isFresh = head.Version == head.Source.Entries.Version;
+        var (entry, _, version) = head.Entries.Current;
+        var name = entry[^_path.Shape.Skip(entry.Span, _path.Shape.Parts.Count).Length..];
         Advance(head);
-        return new Candidate(head.Source, position!, name, entry, isFresh);
+        return new Candidate(head.Source, position!, name, entry, IsFresh: version == head.Source.Entries.Version);
     }
 
     private void Advance(Head head)
     {
-        if (!head.Entries!.MoveNext()) return;
-
-        var entry = head.Entries.Current.AsSpan(_bucket.Length);
-        head.Version = head.Source.Entries.Version;
-        head.NameLength = _path.Shape.Skip(entry, _path.Shape.Parts.Count).Length;
-        _heads.Enqueue(head, head.Run!.PositionOf(entry));
+        if (head.Entries!.MoveNext()) _heads.Enqueue(head, head.Entries.Current.Position);
     }
 
-    /// <summary>The next candidate of a run, or a single key. Each position ends with the name of its key.</summary>
-    private sealed class Head(SearchedIndex source)
-    {
-        public SearchedIndex Source => source;
-
-        public IndexRun? Run { get; init; }
-
-        public IEnumerator<byte[]>? Entries { get; init; }
-
-        public int NameLength { get; set; }
-
-        public long Version { get; set; }
-    }
+    /// <summary>The next entry of a run, or else a single key.</summary>
+    private sealed record Head(SearchedIndex Source, IEnumerator<PlacedEntry>? Entries, Key Key);
 }

@@ -36,8 +36,8 @@ internal sealed class IndexPath(IndexShape shape, List<Condition.Test> lists, Co
     /// <summary>True if no document can match.</summary>
     public bool IsEmpty { get; init; }
 
-    /// <summary>The value at which documents without the member after the fixed ones appear; null to put them first.</summary>
-    public byte[]? Default { get; init; }
+    /// <summary>For each member after the fixed ones, the value at which documents without it appear; null to put them first.</summary>
+    public IReadOnlyList<byte[]?> Defaults { get; init; } = [];
 
     public IComparer<byte[]> Order => IsDescending ? IndexPosition.Descending : IndexPosition.Ascending;
 
@@ -58,6 +58,8 @@ internal sealed class IndexPath(IndexShape shape, List<Condition.Test> lists, Co
 
     private byte[] BeforeName => shape.Parts.Count == 0 ? IndexShape.TupleOfKeys : [];
 
+    public byte[]? DefaultOf(int part) => Defaults.ElementAtOrDefault(part - FixedCount);
+
     /// <summary>The first position of a document that passes the <see cref="Tests"/>; null if it has none.</summary>
     public byte[]? PositionOf(ReadOnlySpan<byte> name, ReadOnlyMemory<byte> json)
     {
@@ -66,7 +68,9 @@ internal sealed class IndexPath(IndexShape shape, List<Condition.Test> lists, Co
         {
             var part = shape.Parts[i];
             var values = i == FixedCount ? RangedValuesIn(name, json) : part.Operand.ValuesIn(name, json);
-            if (values.Select(value => part.FieldOf(value)).Min(Order) is not { } first) return null;
+            var standard = DefaultOf(i) ?? IndexValue.Missing;
+            var fields = values.Select(value => part.FieldOf(ValueSet.Missing.Contains(value) ? standard : value));
+            if (fields.Min(Order) is not { } first) return null;
             position.AddRange(first);
         }
 
@@ -82,9 +86,7 @@ internal sealed class IndexPath(IndexShape shape, List<Condition.Test> lists, Co
     };
 
     private IEnumerable<byte[]> RangedValuesIn(ReadOnlySpan<byte> name, ReadOnlyMemory<byte> json) =>
-        from value in (range?.Operand ?? shape.Parts[FixedCount].Operand).ValuesIn(name, json)
-        where Values.Contains(value)
-        select Default is not null && ValueSet.Missing.Contains(value) ? Default : value;
+        (range?.Operand ?? shape.Parts[FixedCount].Operand).ValuesIn(name, json).Where(value => Values.Contains(value));
 
     private List<byte[]> Starts()
     {
@@ -104,11 +106,12 @@ internal sealed class IndexPath(IndexShape shape, List<Condition.Test> lists, Co
             return Values.Ranges.Select(names => RunOf(([.. BeforeName, .. NameAt(names.Low)], [.. BeforeName, .. NameAt(names.High)])));
 
         var part = shape.Parts[FixedCount];
-        var inPlace = Default is null ? Values : Values.Except(ValueSet.Missing);
+        var standard = DefaultOf(FixedCount);
+        var inPlace = standard is null ? Values : Values.Except(ValueSet.Missing);
         var runs = inPlace.Kept().Ranges.Select(values => RunOf(part.BoundsOf(values.Low, values.High)));
-        if (Default is null || !Values.Contains(IndexValue.Missing)) return runs;
+        if (standard is null || !Values.Contains(IndexValue.Missing)) return runs;
 
-        var place = part.FieldOf(Default);
+        var place = part.FieldOf(standard);
         var positions = new PositionRange(place, [.. place, byte.MaxValue], IsDescending);
         return runs.Append(new IndexRun([.. start, .. part.FieldOf(IndexValue.Missing)], place, positions));
 

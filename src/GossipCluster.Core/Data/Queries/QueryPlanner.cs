@@ -141,6 +141,8 @@ public sealed class QueryPlanner
     private bool IsConstant(Operand operand) => NeedOf(operand)?.Values is { IsList: true } values
         && (_defaults[operand.Member].IsEmpty ? values : values.Except(ValueSet.Missing)).Ranges.Count == 1;
 
+    private byte[]? DefaultOf(Operand operand) => _defaults[operand.Member] is { IsEmpty: false } text ? operand.ValueOf(text.Span) : null;
+
     private Condition.Test? NeedOf(Operand operand) => _needs.Find(need => need.Operand.IsSameAs(operand));
 
     /// <summary>Fixes as many leading members as the order allows. Null if the index lacks the order.</summary>
@@ -152,14 +154,12 @@ public sealed class QueryPlanner
             List<IndexPart> rest = [.. shape.Parts.Skip(count), new IndexPart(Operand.OfKey)];
             if (DirectionOf(rest) is not { } isDescending) continue;
 
-            var next = rest[0].Operand;
-            var range = NeedOf(next);
-            var standard = _order.Count > 0 ? _defaults[next.Member] : default;
+            var range = NeedOf(rest[0].Operand);
             return new IndexPath(shape, lists[..count], range is not null && FitsAfter(lists[..count], range) ? range : null)
             {
                 IsDescending = isDescending != _search.IsDescending,
                 IsEmpty = IsNeverMet,
-                Default = standard.IsEmpty ? null : next.ValueOf(standard.Span),
+                Defaults = _order.ConvertAll(part => DefaultOf(part.Operand)),
             };
         }
 

@@ -15,10 +15,13 @@ public readonly record struct Total(long Count, BigInteger Units, int Places)
     /// <summary>The most characters of an added number, and its greatest exponent. Every <see cref="double"/> is within this.</summary>
     public const int DigitsMax = 400;
 
+    private static readonly Form<BigInteger> Digits = Bytes(4 * DigitsMax)
+        .Where(bytes => new BigInteger(bytes.Span).GetByteCount() == bytes.Length, "an integer in its shortest form")
+        .As(bytes => new BigInteger(bytes.Span), units => units.ToByteArray());
+
     internal static readonly Form<Total> Form = Fields(
-        Long, Bytes(4 * DigitsMax), Number(0, 2 * DigitsMax, "decimal places"),
-        (count, units, places) => new Total(count, new BigInteger(units.Span), places),
-        total => (total.Count, total.Units.ToByteArray(), total.Places));
+        Long, Digits, Number(0, 2 * DigitsMax, "decimal places"),
+        (count, units, places) => new Total(count, units, places), total => (total.Count, total.Units, total.Places));
 
     /// <summary>The sum as a JSON number, with as many decimal places as the value with most.</summary>
     public string Sum

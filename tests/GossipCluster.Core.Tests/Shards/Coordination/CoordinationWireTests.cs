@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -67,6 +68,9 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.RoomRefusal(3, 800),
         new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(0, null, Clock), new(7, Clock)]),
         new IndexReply(3, 2, [new(7, IndexState.Behind, Clock, Clock)], [new([2, 0, 97], 500)], [new([0, 98], 0)]),
+        new SurveyRequest(new(3, 17, new IndexSelection(Key, "/v", new PositionRange([], [], false), 1), [new(7, Clock)]), [99]),
+        new SearchRequest(3, new SearchTask(Key, PlanOfPair(), [4, 2], 20, 1000, true), [new(7, Clock)], [Key]),
+        new SearchReply(3, new Findings(SearchOutcome.Found, [new([97], Key, "{}"u8.ToArray())], [97], new Total(2, -125, 1), new(3, 1))),
         new CoordinationMessage.Extended(4, TimeSpan.FromSeconds(7)),
         new CoordinationMessage.ReadState(5, Key, 17),
         new CoordinationMessage.ReadDigest(6, Key, long.MaxValue),
@@ -160,6 +164,12 @@ public sealed class CoordinationWireTests
 
         Assert.Equal("01290311" + "0C08636F756E7465727301626B" + "022F76010401050115" + "01070000", Convert.ToHexString(Bytes(request)));
         Assert.Equal("012A0302" + "0107010000" + "010B0403C0808080823132006109" + "00", Convert.ToHexString(Bytes(reply)));
+    }
+
+    private static QueryPlan PlanOfPair()
+    {
+        var search = new Search { Where = """{"/a":{"in":[1,"x"]},"not":{"/l":{"any":{"":2}}}}""", Order = "/b", Defaults = """{"/b":1}""" };
+        return new QueryPlanner(search).PlansFor(new IndexList(["(/a,desc(/b))"]))[0];
     }
 
     private static FeedScope BucketOf(string type, string bucket) =>
