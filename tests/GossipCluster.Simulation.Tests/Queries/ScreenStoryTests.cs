@@ -85,6 +85,19 @@ public sealed class ScreenStoryTests
         Assert.Equal(2, held.Contents.Cast<SurveyRequest>().DistinctBy(request => request.Call).Count());
     }
 
+    [Fact]
+    public void A_proposer_without_memory_for_the_index_leaves_the_search_to_another()
+    {
+        var query = QueryOf(ScreenKind.Count) with { Bucket = Ticket.ToAtomic() };
+        foreach (var node in _story.Nodes) node.Do(shard => shard.SeeMemory(new MemoryUse(71_000, 100_000)));
+        Declare();
+        Assert.Equal(QueryFailures.ProposerBuilding, Ask(query));
+
+        C.Do(shard => shard.SeeMemory(MemoryUse.Unlimited));
+
+        Assert.IsType<QueryReply.Page>(Ask(query));
+    }
+
     private static Query QueryOf(ScreenKind kind) => new Screen(kind, 1, 1, IsDescending: false).QueryOf(Ticket, new ReadQuorum(3, 2, 0));
 
     private void Declare(QueryMutant mutant = QueryMutant.None)

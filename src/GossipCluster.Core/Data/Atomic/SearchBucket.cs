@@ -12,7 +12,9 @@ internal sealed record SearchBucket : OnBucket
 {
     public const byte WireCode = 245;
 
-    public static readonly Form<SearchBucket> Form = SearchTask.Form.As(task => new SearchBucket(task), search => search.Task);
+    public static readonly Form<SearchBucket> Form = Forms.Fields(
+        SearchTask.Form, Forms.Flag,
+        (task, passesOn) => new SearchBucket(task) { PassesOn = passesOn }, search => (search.Task, search.PassesOn));
 
     public SearchBucket(SearchTask task)
         : base(DataType.Document)
@@ -22,6 +24,9 @@ internal sealed record SearchBucket : OnBucket
     }
 
     public SearchTask Task { get; }
+
+    /// <summary>True if a proposer without the built index leaves the search to the next one.</summary>
+    public bool PassesOn { get; init; }
 
     internal override byte Code => WireCode;
 
@@ -36,7 +41,10 @@ internal sealed record SearchBucket : OnBucket
         var drafts = bucket.Drafts;
         var start = drafts.Savepoint;
         if (bucket.IndexOf(Task.Plan.Path.Shape.Name) is not { IsBuilt: true } index)
+        {
+            bucket.LacksMemory = PassesOn;
             return bucket.ResultSince(start, Findings.NotReady, error: null);
+        }
 
         var search = new LocalSearch(Task, [new SearchedIndex(drafts.Durable, index)], bucket.Now, bucket.Slicer) { Drafts = drafts };
         var findings = await search.Run();

@@ -12,6 +12,9 @@ internal sealed class DecidedSearch(Query query, QueryPlan plan) : QueryStrategy
     private QueryReply? _reply;
     private QueryCost _cost;
 
+    /// <inheritdoc cref="SearchBucket.PassesOn"/>
+    public bool PassesOn { get; init; }
+
     public override QueryCost Cost => _cost;
 
     public override QueryStep Next(TimeSpan elapsed)
@@ -19,10 +22,10 @@ internal sealed class DecidedSearch(Query query, QueryPlan plan) : QueryStrategy
         if (_reply is not null || elapsed >= query.Timeout) return new QueryStep.Answer(_reply ?? QueryFailures.TimedOut);
 
         _ = WriteQuorum.TryResolve(query.Quorum.N, QuorumParameters.None, QuorumProperties.Standard, [], out var majority);
-        var search = new SearchBucket(query.TaskAfter(query.After));
+        var search = new SearchBucket(query.TaskAfter(query.After)) { PassesOn = PassesOn };
         return new QueryStep.Decide(new WriteCommand(query.Bucket.HiddenSibling([]), DataType.Document, search, majority)
         {
-            Timeout = query.Timeout - elapsed,
+            Timeout = (query.Timeout - elapsed) / (PassesOn ? 4 : 1),
             TimeToLive = null,
             Deciding = Deciding.Always,
             Source = query.Source,
@@ -32,6 +35,7 @@ internal sealed class DecidedSearch(Query query, QueryPlan plan) : QueryStrategy
     public override void Decided(WriteReply reply) => _reply = reply switch
     {
         WriteReply.Written { Result: Findings findings } => PageOf(findings),
+        _ when PassesOn => QueryFailures.ProposerBuilding,
         WriteReply.Refused refused => new QueryReply.ReadFailed(new ReadReply.Unsatisfied(refused.Error.Sentence)),
         WriteReply.Unsatisfied unsatisfied => new QueryReply.ReadFailed(new ReadReply.Unsatisfied(unsatisfied.Sentence)),
         WriteReply.Unavailable away => new QueryReply.ReadFailed(new ReadReply.Unavailable(away.Sentence, away.RetryAfter)),

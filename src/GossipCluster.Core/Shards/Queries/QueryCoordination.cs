@@ -9,6 +9,7 @@ internal sealed class QueryCoordination(Query query, IndexRules rules)
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(50);
 
     private QueryCost _earlierCost;
+    private bool _hasPassedOn;
 
     /// <summary>It gets the result of the last step.</summary>
     public QueryStrategy Strategy { get; private set; } = StrategyFor(query, rules);
@@ -23,7 +24,7 @@ internal sealed class QueryCoordination(Query query, IndexRules rules)
         if (reply is QueryReply.Page page) return new QueryStep.Answer(page with { Cost = Cost });
         if (Strategy is PageCoordination || elapsed + (2 * RetryAfter) >= query.Timeout) return step;
 
-        if (query.Filter is not null && AreCandidatesBetter(reply, elapsed))
+        if (query.Filter is not null && AreCandidatesBetter(reply))
         {
             Use(new PageCoordination(query, rules));
             return Next(elapsed);
@@ -31,7 +32,10 @@ internal sealed class QueryCoordination(Query query, IndexRules rules)
 
         if (reply != QueryFailures.ReplicaLost && reply != QueryFailures.ProposerBuilding) return step;
 
-        Use(StrategyFor(query, rules));
+        // Another proposer disturbs the writes of the bucket, so it is tried only once, and not at once.
+        var passesOn = reply == QueryFailures.ProposerBuilding && !_hasPassedOn && elapsed >= query.Timeout / 8;
+        _hasPassedOn |= passesOn;
+        Use(passesOn ? new DecidedSearch(query, query.Plan!) { PassesOn = true } : StrategyFor(query, rules));
         return new QueryStep.Pause(RetryAfter);
     }
 
@@ -41,10 +45,9 @@ internal sealed class QueryCoordination(Query query, IndexRules rules)
         return query.Bucket.IsAtomic && rules.DecidesFirst ? new DecidedSearch(query, plan) : new SurveyedSearch(query, plan);
     }
 
-    /// <summary>Candidates need no logs, are read in small steps, and can come from any replica that has built the index.</summary>
-    private bool AreCandidatesBetter(QueryReply failure, TimeSpan elapsed) =>
-        failure == QueryFailures.CopiesDiffer || failure == QueryFailures.TooManyLongArrays
-        || (failure == QueryFailures.ProposerBuilding && elapsed >= query.Timeout / 4);
+    /// <summary>Candidates need no logs, and are read in small steps.</summary>
+    private static bool AreCandidatesBetter(QueryReply failure) =>
+        failure == QueryFailures.CopiesDiffer || failure == QueryFailures.TooManyLongArrays;
 
     private void Use(QueryStrategy next)
     {

@@ -17,7 +17,6 @@ public sealed class QueryPlannerTests
     [InlineData("{'/l':{'any':{'/sku':1,'/n':2}}}", null, null, "/l/sku")]
     [InlineData("{'lower(/mail)':'A'}", null, "{'$key':{'prefix':'user:'}}", OfUsers)]
     [InlineData(null, "desc(/at)", "{'/type':1}", "/at")]
-    [InlineData("{'or':[]}", null, null, "$key")]
     public void The_narrowest_index_with_the_order_is_chosen(string? where, string? order, string? scope, string index)
     {
         var planner = new QueryPlanner(new Search { Where = Json(where), Order = order, Scope = Json(scope) });
@@ -54,6 +53,12 @@ public sealed class QueryPlannerTests
     [InlineData("", "no valid JSON")]
     [InlineData("[]", "must be a JSON object")]
     public void An_invalid_condition_is_refused_with_its_cause(string where, string cause) => AssertRefused(where, cause);
+
+    [Theory]
+    [InlineData("{'or':[]}")]
+    [InlineData("{'/unindexed':{'in':[]}}")]
+    public void A_condition_that_nothing_meets_needs_no_index_of_its_own(string where) =>
+        Assert.Empty(new QueryPlanner(new Search { Where = Json(where) }).PlansFor(Indexes)[0].Path.Runs);
 
     [Fact]
     public void Conditions_have_limits()
