@@ -28,8 +28,8 @@ internal abstract record Condition
     {
         (_, All all) => all.Parts.All(Implies),
         (Either either, _) => either.Parts.All(part => part.Implies(other)),
+        (_, Either either) when either.Parts.Any(Implies) => true,
         (All all, _) => all.Parts.Any(part => part.Implies(other)),
-        (_, Either either) => either.Parts.Any(Implies),
         (_, Test test) => Needs.Any(need => need.Operand.IsSameAs(test.Operand) && need.Values.IsSubsetOf(test.Values)),
         (Not own, Not not) => not.Inner.Implies(own.Inner),
         (AnyElement { HoldsIfMissing: false } own, AnyElement any) => own.List.Identity == any.List.Identity && own.Inner.Implies(any.Inner),

@@ -61,6 +61,14 @@ public sealed class QueryPlannerTests
         Assert.Empty(new QueryPlanner(new Search { Where = Json(where) }).PlansFor(Indexes)[0].Path.Runs);
 
     [Fact]
+    public void A_partial_index_fits_its_own_condition()
+    {
+        var where = Json("{'or':[{'/a':1,'/b':2},{'not':{'/l':{'any':{}}}}]}");
+
+        Assert.Single(new QueryPlanner(new Search { Where = where }).PlansFor(new IndexList([$"(/at) where {where}"])));
+    }
+
+    [Fact]
     public void Conditions_have_limits()
     {
         AssertRefused($"{{'/a':{{'in':[{string.Join(',', new int[ConditionParser.ValuesMax + 1])}]}}}}", "more than 1000 values");
