@@ -8,7 +8,18 @@ namespace GossipCluster.Client;
 public sealed partial class GossipClusterClient
 {
     /// <inheritdoc/>
-    public async IAsyncEnumerable<WatchEvent> WatchAsync(DataKey key, WatchOptions? options = null, [EnumeratorCancellation] CancellationToken cancel = default)
+    public IAsyncEnumerable<WatchEvent> WatchAsync(DataKey key, WatchOptions? options = null, CancellationToken cancel = default) =>
+        FollowAsync(() => key.WatchPath, options, cancel);
+
+    /// <inheritdoc/>
+    public IAsyncEnumerable<WatchEvent> WatchTypeAsync(string bucketType, WatchOptions? options = null, CancellationToken cancel = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(bucketType);
+        return FollowAsync(() => $"/types/{Uri.EscapeDataString(bucketType)}/watch", options, cancel);
+    }
+
+    private async IAsyncEnumerable<WatchEvent> FollowAsync(
+        Func<string> path, WatchOptions? options, [EnumeratorCancellation] CancellationToken cancel)
     {
         options ??= new WatchOptions();
         RequireHeader(options.After, "position");
@@ -26,7 +37,7 @@ public sealed partial class GossipClusterClient
             var node = _nodes.Next(tried);
             tried.Add(node);
             var hanging = node.Hanging.Token;
-            using var response = await ConnectAsync(node, key.WatchPath + options.Query(snapshot), after, cancel);
+            using var response = await ConnectAsync(node, path() + options.Query(snapshot), after, cancel);
             if (response is null) continue;
 
             // Without a position the node cannot know what the watcher missed since the last connection.
@@ -118,8 +129,15 @@ public sealed partial class GossipClusterClient
         return name switch
         {
             "change" => new WatchEvent.Changed(
-                json.GetProperty("key").GetString()!, json.GetProperty("type").GetString()!, json.GetProperty("value").Clone(), json.GetProperty("context").GetString()!),
-            "deleted" or "expired" => new WatchEvent.Deleted(json.GetProperty("key").GetString()!, json.GetProperty("context").GetString()!) { HasExpired = name == "expired" },
+                json.GetProperty("key").GetString()!, json.GetProperty("type").GetString()!, json.GetProperty("value").Clone(), json.GetProperty("context").GetString()!)
+            {
+                Bucket = TextOrNull(json, "bucket"),
+            },
+            "deleted" or "expired" => new WatchEvent.Deleted(json.GetProperty("key").GetString()!, json.GetProperty("context").GetString()!)
+            {
+                Bucket = TextOrNull(json, "bucket"),
+                HasExpired = name == "expired",
+            },
             "position" => new WatchEvent.Position(id == WatchEvent.AnewId ? null : id),
             "missed" => new WatchEvent.Missed(json.GetProperty("keys").GetInt32()),
             "reset" => new WatchEvent.Reset(),

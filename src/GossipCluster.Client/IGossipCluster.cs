@@ -141,6 +141,10 @@ public interface IGossipCluster
     /// <exception cref="GossipClusterException">The cluster refuses the watch, for example because of an invalid prefix or an unknown bucket type.</exception>
     IAsyncEnumerable<WatchEvent> WatchAsync(DataKey key, WatchOptions? options = null, CancellationToken cancel = default);
 
+    /// <summary>Like <see cref="WatchAsync"/>, for all buckets of a type. A decorator must pass it on.</summary>
+    IAsyncEnumerable<WatchEvent> WatchTypeAsync(string bucketType, WatchOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(WatchTypeAsync)}.");
+
     /// <summary>Lists the keys of a bucket in no particular order. Every node scans all of its keys, so use this in tools and not for each request of an application.</summary>
     /// <exception cref="GossipClusterException">The request was refused, or the list was cut short and is incomplete.</exception>
     IAsyncEnumerable<string> KeysAsync(string bucketType, string bucket, CancellationToken cancel = default);

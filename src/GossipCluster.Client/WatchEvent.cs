@@ -17,13 +17,20 @@ public abstract record WatchEvent
     /// <param name="Type">The data type: <c>counter</c>, <c>set</c> and so on.</param>
     /// <param name="Value">The value in the JSON form of a read.</param>
     /// <param name="Context">Says which changes this value contains. Pass it to later removes, and to reads that must be at least as new.</param>
-    public sealed record Changed(string Key, string Type, JsonElement Value, string Context) : WatchEvent;
+    public sealed record Changed(string Key, string Type, JsonElement Value, string Context) : WatchEvent
+    {
+        /// <summary>The bucket of the key, in a watch of a whole bucket type. Otherwise null.</summary>
+        public string? Bucket { get; init; }
+    }
 
     /// <summary>A key does not exist any more.</summary>
     /// <param name="Key">The key within the bucket.</param>
     /// <param name="Context">Says which changes the node knew of.</param>
     public sealed record Deleted(string Key, string Context) : WatchEvent
     {
+        /// <inheritdoc cref="Changed.Bucket"/>
+        public string? Bucket { get; init; }
+
         /// <summary>True if the key has expired, and no client deleted it.</summary>
         public bool HasExpired { get; init; }
     }

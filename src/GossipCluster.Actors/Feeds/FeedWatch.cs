@@ -43,7 +43,9 @@ internal sealed class FeedWatch : IFeedWatch
     {
         (_hub, _prefix, _clock, _closed) = (hub, request.Prefix, clock, closed);
         _wanted = _prefix.IsEmpty ? static _ => true : key => _hub.Scope.HasPrefix(key, _prefix.Span);
-        _base = request.From?.Clocks;
+
+        // Version 0.5 gives the watcher of an atomic bucket the clocks of all partitions.
+        _base = request.From?.Clocks.Where(clock => hub.Partitions.Contains(clock.Key)).ToDictionary();
         _isReset = request.IsForeign && !hub.Scope.IsKey;
         _request = new CatchUpRequest(1, (request.Snapshot || request.IsForeign) && _base is null, _base);
         lock (hub.Gate)

@@ -14,13 +14,16 @@ public interface IFeeds
 }
 
 /// <summary>What to watch.</summary>
-/// <param name="Scope">A bucket or a key.</param>
+/// <param name="Scope">A bucket type, a bucket or a key.</param>
 /// <param name="N">The bucket type's n_val.</param>
 public sealed record FeedRequest(FeedScope Scope, int N)
 {
     /// <summary>Limits the watch to keys of the bucket whose names start with these UTF-8 bytes.</summary>
     /// <value>Default: empty, all keys.</value>
     public ReadOnlyMemory<byte> Prefix { get; init; }
+
+    /// <summary>True if the bucket type is atomic, so that each of its buckets is in one partition.</summary>
+    public bool IsAtomic { get; init; }
 
     /// <summary>Whether to send the current state of all keys before the changes.</summary>
     public bool Snapshot { get; init; }
@@ -47,6 +50,9 @@ public abstract record FeedReply
 
     /// <summary>The watch has started.</summary>
     public sealed record Opened(IFeedWatch Watch) : FeedReply;
+
+    /// <summary>Some members of the cluster cannot send this feed.</summary>
+    public sealed record OlderNodes(string Sentence) : FeedReply;
 
     /// <summary>400: the position belongs to another feed.</summary>
     public sealed record BadPosition(string Sentence) : FeedReply;

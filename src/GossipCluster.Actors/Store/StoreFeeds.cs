@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Core.Data.Replicas;
 
@@ -21,6 +20,8 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
         var state = shards.Current;
         if (!state.TakesRequests) return new FeedReply.Unavailable(state.Status.RecoveryProgress, RunningShards.RetryAfter);
         var ring = state.View!.Ring;
+        if (request.Scope.Needs is { } needed && state.View.HasMemberWithout(needed))
+            return new FeedReply.OlderNodes("To watch a whole bucket type, upgrade all nodes to version 0.6.");
         if (request.From is { } other && other.PartitionCount != ring.PartitionCount) request = request with { From = null, IsForeign = true };
         if (request.From is { } from && (from.ScopeHash != request.Scope.Hash || from.N != request.N))
             return new FeedReply.BadPosition("The position belongs to a feed of another bucket or key. Send it to the address that it came from, or watch without a position and with snapshot=true.");
@@ -32,9 +33,7 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
         {
             if (!_hubs.TryGetValue((request.Scope, request.N), out hub!) || hub.Ended is not null || hub.Shards != state.Shards)
             {
-                ImmutableArray<int> partitions = request.Scope.IsKey
-                    ? [ring.PartitionOf(request.Scope.Key.PlacementHash)]
-                    : [.. Enumerable.Range(0, ring.PartitionCount)];
+                var partitions = request.Scope.PartitionsIn(ring, request.IsAtomic);
                 hub = new FeedHub(request.Scope, request.N, ring.PartitionCount, partitions, state.Shards, options, _pace);
                 if (_hubs.Remove((request.Scope, request.N), out var former)) FeedMetrics.Scopes.Add(-1);
                 former?.Close();

@@ -102,6 +102,7 @@ public sealed class InMemoryNode : IDisposable
             ("DELETE", "/types/-/buckets/-/devices") => await Get<DeviceEndpoints>().ForgetAsync(http),
             ("POST", "/types/-/buckets/-/restores") => await Get<DeviceEndpoints>().NoteRestoreAsync(http),
             ("POST", "/batch") => await Get<BatchEndpoints>().RunAsync(http),
+            ("GET", "/types/-/watch") => await Get<WatchEndpoints>().WatchTypeAsync(http),
             ("GET", "/types/-/buckets/-/watch") => await Get<WatchEndpoints>().WatchBucketAsync(http),
             ("GET", "/types/-/buckets/-/keys/-/watch") => await Get<WatchEndpoints>().WatchKeyAsync(http),
             ("GET", "/types/-/buckets/-/keys") => await Get<ListEndpoints>().KeysAsync(http),

@@ -87,6 +87,38 @@ public sealed class NodeStoreTests
         Assert.True(second.WasReset);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Writes_to_other_partitions_do_not_reset_the_feed_of_an_atomic_bucket(bool hasPositionOfAllPartitions)
+    {
+        await using var stores = new TestStores(Options with { JournalEntriesMax = 16 }, new ReplicaOptions { LogEntriesMax = 16 });
+        var first = await Watcher.StartAsync(stores, 0, new FeedRequest(Bucket, 3) { IsAtomic = !hasPositionOfAllPartitions });
+        await first.ReadAsync(0);
+        var ring = Ring.Of([new RingMember(NodeName.Of("n1"))], first.Position!.PartitionCount, version: 1);
+        var own = ring.PartitionOf(KeyOf("k").ToAtomic().PlacementHash);
+        var others = Enumerable.Range(0, 200).Select(i => KeyOf($"x{i}", "another")).Where(key => ring.PartitionOf(key.Hash) != own);
+
+        foreach (var key in others) await WriteAsync(stores, 1, key, new Operation.Increment(1));
+        var second = await Watcher.StartAsync(stores, 2, new FeedRequest(Bucket, 3) { IsAtomic = true, From = first.Position });
+        await second.ReadAsync(0);
+
+        Assert.False(second.WasReset);
+        Assert.Equal([own], second.Position!.Clocks.Keys);
+    }
+
+    [Fact]
+    public void A_whole_type_cannot_be_watched_while_a_member_could_not_read_that_request()
+    {
+        var (self, older) = (NodeName.Of("n1"), NodeName.Of("n2"));
+        var view = new ClusterView(self, Ring.Of([new RingMember(self), new RingMember(older)], partitionCount: 4, version: 1), []);
+        view = view with { Peers = view.Peers.Add(older, new PeerFacts(1, Address.AllSystems, string.Empty, "0.5.0")) };
+        var store = new NodeStore(new ClusterDirectory(self, view.Ring.PartitionCount));
+        store.Publish([Nobody.Instance], view, new NodeStatus(self.Text, true, true, string.Empty, []));
+
+        Assert.IsType<FeedReply.OlderNodes>(store.Feeds.Watch(new FeedRequest(FeedScope.OfType("counters"), 3)));
+    }
+
     [Slow]
     [Fact]
     public async Task A_snapshot_holds_all_keys_with_the_prefix_and_changes_follow()

@@ -72,6 +72,8 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
     [InlineData("write:sets/cart-*", "POST", "/types/sets/buckets/cart%2D1/datatypes/k", true)]
     [InlineData("write:sets/cart-*", "POST", "//types/sets/buckets/other/datatypes/k", false)]
     [InlineData("write:sets/cart-*", "GET", "/types/sets/buckets", false)]
+    [InlineData("write:sets/cart-*", "GET", "/types/sets/watch", false)]
+    [InlineData("read:sets", "HEAD", "/types/sets/watch", true)]
     [InlineData("write:sets/a%2Fb", "POST", "/types/sets/buckets/a%2Fb/datatypes/k", true)]
     [InlineData("read", "POST", "/types/sets/buckets/b/datatypes/k", false)]
     [InlineData("read:documents/b", "GET", "/types/documents/buckets/b/documents/k", true)]

@@ -73,6 +73,17 @@ public readonly struct Key : IEquatable<Key>
     /// <summary>The part of the flat form that all keys of the bucket share.</summary>
     internal ReadOnlySpan<byte> BucketPrefix => Flat[..^AfterBucket.Length];
 
+    /// <summary>The part of the flat form that all keys of the bucket type share.</summary>
+    internal ReadOnlySpan<byte> TypePrefix
+    {
+        get
+        {
+            var reader = new WireReader(_flat);
+            reader.ReadPrefixed();
+            return Flat[..reader.Position];
+        }
+    }
+
     private ReadOnlySpan<byte> AfterBucket
     {
         get

@@ -20,8 +20,8 @@ internal sealed class FeedSource
     private readonly Action<Func<Slicer, Sliced>> _startWork;
     private readonly Dictionary<(NodeName Node, ulong Call), FeedStream> _streams = [];
     private readonly Dictionary<Key, List<FeedStream>> _byKey = [];
-    private readonly Dictionary<byte[], List<FeedStream>> _byBucket = new(BytesComparer.Instance);
-    private readonly Dictionary<byte[], List<FeedStream>>.AlternateLookup<ReadOnlySpan<byte>> _ofBucket;
+    private readonly Dictionary<byte[], List<FeedStream>> _byPrefix = new(BytesComparer.Instance);
+    private readonly Dictionary<byte[], List<FeedStream>>.AlternateLookup<ReadOnlySpan<byte>> _ofPrefix;
     private readonly List<(NodeName Node, FeedStream Stream)> _encoding = [];
     private TimeSpan _keepUntil;
 
@@ -29,7 +29,7 @@ internal sealed class FeedSource
     public FeedSource(Replica replica, FeedLimits limits, Action<Func<Slicer, Sliced>> startWork)
     {
         (_replica, _limits, _startWork) = (replica, limits, startWork);
-        _ofBucket = _byBucket.GetAlternateLookup<ReadOnlySpan<byte>>();
+        _ofPrefix = _byPrefix.GetAlternateLookup<ReadOnlySpan<byte>>();
         replica.Feed.Watch(Note, limits.JournalEntriesMax);
     }
 
@@ -122,7 +122,10 @@ internal sealed class FeedSource
     private void Note(Key key)
     {
         if (_byKey.Count > 0 && _byKey.TryGetValue(key, out var ofKey)) Tell(ofKey, key);
-        if (_byBucket.Count > 0 && _ofBucket.TryGetValue(key.BucketPrefix, out var ofBucket) && !key.IsHidden) Tell(ofBucket, key);
+        if (_byPrefix.Count == 0 || key.IsHidden) return;
+
+        if (_ofPrefix.TryGetValue(key.BucketPrefix, out var ofBucket)) Tell(ofBucket, key);
+        if (_ofPrefix.TryGetValue(key.TypePrefix, out var ofType)) Tell(ofType, key);
     }
 
     private void Tell(List<FeedStream> streams, Key key)
@@ -139,7 +142,7 @@ internal sealed class FeedSource
             return ofKey;
         }
 
-        if (!_ofBucket.TryGetValue(stream.Scope.Flat, out var ofBucket) && create) _byBucket[stream.Scope.Flat.ToArray()] = ofBucket = [];
+        if (!_ofPrefix.TryGetValue(stream.Scope.Flat, out var ofBucket) && create) _byPrefix[stream.Scope.Flat.ToArray()] = ofBucket = [];
         return ofBucket;
     }
 
@@ -152,7 +155,7 @@ internal sealed class FeedSource
         list.Remove(stream);
         if (list.Count > 0) return;
         if (stream.Scope.IsKey) _byKey.Remove(stream.Scope.Key);
-        else _byBucket.Remove(stream.Scope.Flat.ToArray());
+        else _byPrefix.Remove(stream.Scope.Flat.ToArray());
     }
 
     private sealed class BytesComparer : IEqualityComparer<byte[]>, IAlternateEqualityComparer<ReadOnlySpan<byte>, byte[]>

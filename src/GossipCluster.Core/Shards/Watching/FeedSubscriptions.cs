@@ -284,7 +284,7 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         foreach (var node in shard.View.Ring.PreferenceList(subscription.Address.Partition).Primaries(subscription.Address.N))
         {
             if (node == subscription.Source) continue;
-            if (node == shard.Self || shard.Reachable.Contains(node)) shard.Send(node, subscription.Address, keep);
+            if (node == shard.Self || CanAsk(node, subscription)) shard.Send(node, subscription.Address, keep);
         }
     }
 
@@ -310,6 +310,9 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
 
         return null;
 
-        bool CanFollow(NodeName node) => shard.Reachable.Contains(node) && !subscription.Avoids(node, shard.Now);
+        bool CanFollow(NodeName node) => CanAsk(node, subscription) && !subscription.Avoids(node, shard.Now);
     }
+
+    private bool CanAsk(NodeName peer, FeedSubscription subscription) =>
+        shard.Reachable.Contains(peer) && (subscription.Reader.Scope.Needs is not { } needed || shard.View.Can(peer, needed));
 }

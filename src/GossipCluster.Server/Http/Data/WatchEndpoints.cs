@@ -13,7 +13,7 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace GossipCluster.Node.Http.Data;
 
-/// <summary>Sends the change feed of a bucket or a key as server-sent events. See docs/develop/change-feed.md.</summary>
+/// <summary>Sends the change feed of a bucket type, bucket or key as server-sent events. See docs/develop/change-feed.md.</summary>
 internal sealed class WatchEndpoints(
     IFeeds feeds, ICluster cluster, WatchOptions options, StoreGateway gateway, FeedToken positions, MemoryRoom memory,
     IHostApplicationLifetime process)
@@ -25,6 +25,18 @@ internal sealed class WatchEndpoints(
     {
         data.MapRead("/types/{type}/buckets/{bucket}/watch", WatchBucketAsync).WithQuery("prefix", "snapshot").WithMetadata(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
         data.MapRead("/types/{type}/buckets/{bucket}/keys/{key}/watch", WatchKeyAsync).WithQuery("snapshot").WithMetadata(RequestKind.Watch).AddEndpointFilter<StreamGuard>();
+        data.MapRead("/types/{type}/watch", WatchTypeAsync)
+            .WithQuery("prefix", "snapshot")
+            .WithMetadata(RequestKind.Watch)
+            .AddEndpointFilter<StreamGuard>();
+    }
+
+    /// <summary>Watch all buckets of a type</summary>
+    /// <remarks>Like watching a bucket. The events of keys also have `bucket`.</remarks>
+    internal Task<IResult> WatchTypeAsync(HttpContext http)
+    {
+        var unknown = gateway.Resolve(RequestPath.Of(http).Type, bucket: string.Empty, out var place);
+        return WatchAsync(http, unknown, unknown is null ? FeedScope.OfType(place.Type.Name) : null);
     }
 
     /// <summary>Watch a bucket</summary>
@@ -68,12 +80,21 @@ internal sealed class WatchEndpoints(
             return Results.Empty;
         }
 
-        switch (feeds.Watch(new FeedRequest(scope!, place.Type.N) { Prefix = prefix, Snapshot = query.First("snapshot") == "true", From = from }))
+        var request = new FeedRequest(scope!, place.Type.N)
+        {
+            IsAtomic = place.Type.IsAtomic,
+            Prefix = prefix,
+            Snapshot = query.First("snapshot") == "true",
+            From = from,
+        };
+        switch (feeds.Watch(request))
         {
             case FeedReply.BadPosition bad:
                 return Refusal.BadPosition(bad.Sentence);
+            case FeedReply.OlderNodes older:
+                return new Refusal(409, "older-nodes", older.Sentence);
             case FeedReply.Opened opened:
-                await using (opened.Watch) await SendAsync(http, opened.Watch, place.Type.N, hasId: from is not null);
+                await using (opened.Watch) await SendAsync(http, opened.Watch, request);
                 return Results.Empty;
             case FeedReply.Unavailable unavailable:
                 return Refusal.Unavailable(unavailable.Sentence, unavailable.RetryAfter);
@@ -82,10 +103,11 @@ internal sealed class WatchEndpoints(
         }
     }
 
-    private async Task SendAsync(HttpContext http, IFeedWatch watch, int n, bool hasId)
+    private async Task SendAsync(HttpContext http, IFeedWatch watch, FeedRequest request)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, process.ApplicationStopping);
-        var form = WatchForm.Of(gateway, n);
+        var form = WatchForm.Of(gateway, request.N, namesBucket: request.Scope.IsType);
+        var hasId = request.From is not null;
         var body = http.Response.BodyWriter;
         var connection = http.Features.Get<IConnectionLifetimeFeature>();
         using var holder = memory.Clients.Open(() => connection?.Abort());

@@ -39,10 +39,12 @@ internal static class WatchForm
     /// <summary>Returns a function that formats a change, with the same context as a read.</summary>
     /// <param name="gateway">Encodes contexts.</param>
     /// <param name="n">The n_val of the bucket type.</param>
-    public static Func<FeedEvent, byte[]> Of(StoreGateway gateway, int n) => change =>
+    /// <param name="namesBucket">True if the feed has several buckets.</param>
+    public static Func<FeedEvent, byte[]> Of(StoreGateway gateway, int n, bool namesBucket) => change =>
     {
         using var json = new JsonBuffer();
         json.Raw(change.HasExpired ? "event: expired\ndata: {"u8 : change.Value is null ? "event: deleted\ndata: {"u8 : "event: change\ndata: {"u8).Name("key"u8).String(change.Key.Name);
+        if (namesBucket) json.Name("bucket"u8).String(change.Key.Bucket);
         if (change.Value is { } value)
         {
             json.Name("type"u8).String(TypeJson.Of(value.Type).Utf8).Name("value"u8);

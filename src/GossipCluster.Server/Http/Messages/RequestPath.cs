@@ -91,6 +91,7 @@ internal sealed class RequestPath
         (1, _, _) => "/types",
         (2, _, _) => "/types/-",
         (3, "props", _) => "/types/-/props",
+        (3, "watch", _) => "/types/-/watch",
         (3, "buckets", _) => "/types/-/buckets",
         (5, "buckets", "props") => "/types/-/buckets/-/props",
         (5, "buckets", "keys") => "/types/-/buckets/-/keys",

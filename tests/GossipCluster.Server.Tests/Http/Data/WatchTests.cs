@@ -4,6 +4,7 @@ namespace GossipCluster.Node.Tests.Http.Data;
 public sealed class WatchTests(MemoryNode node) : IClassFixture<MemoryNode>
 {
     [Theory]
+    [InlineData("/types/nosuch/watch", 404, "Unknown bucket type: nosuch")]
     [InlineData("/types/nosuch/buckets/b/watch", 404, "Unknown bucket type: nosuch")]
     [InlineData("/types/counters/buckets/b/watch?snapshot=perhaps", 400, "snapshot query parameter must be true or false")]
     [InlineData("/types/counters/buckets/b/keys/k/watch?prefix=a", 400, "prefix query parameter cannot be used when watching a single key")]

@@ -39,7 +39,7 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/types/{type}/buckets/{bucket}/query GET", "/types/{type}/buckets/{bucket}/restores POST",
                 "/types/{type}/buckets/{bucket}/snapshot GET", "/types/{type}/buckets/{bucket}/sync POST",
                 "/types/{type}/buckets/{bucket}/watch GET",
-                "/types/{type}/props GET", "/types/{type}/props PUT",
+                "/types/{type}/props GET", "/types/{type}/props PUT", "/types/{type}/watch GET",
             ],
             paths.EnumerateObject().SelectMany(path => path.Value.EnumerateObject().Select(operation => $"{path.Name} {operation.Name.ToUpperInvariant()}")).Order(StringComparer.Ordinal));
         foreach (var operation in paths.EnumerateObject().SelectMany(path => path.Value.EnumerateObject().Select(operation => operation.Value)))
