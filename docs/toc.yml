@@ -29,6 +29,7 @@
     - href: develop/dotnet-transactions.md
     - href: develop/offline.md
     - href: develop/change-feed.md
+    - href: develop/subscriptions.md
     - href: develop/offline-endpoint.md
     - href: develop/scripts.md
     - href: develop/import-export.md

@@ -15,6 +15,7 @@ using GossipCluster.Benchmarks.Offline;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- indexes                   bytes per entry; time added to a write
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- akka-limit large 300      Akka.Cluster alone: profile, most members
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- subscriptions --help      documents a second; bytes for each
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- compare --help            versions of the node side by side
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- capacity --help           keys that fit under a memory limit
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- margin --help             ordinary operations under that limit
@@ -57,6 +58,12 @@ if (args is ["beside-couchdb", .. var beside])
 if (args is ["restart", .. var restart])
 {
     Environment.ExitCode = await GossipCluster.Benchmarks.Restart.RestartBenchmark.RunAsync(restart);
+    return;
+}
+
+if (args is ["subscriptions", .. var subscriptions])
+{
+    Environment.ExitCode = await SubscriptionBenchmark.RunAsync(subscriptions);
     return;
 }
 

@@ -90,6 +90,10 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
         "lists" => new(name, DataType.List, 3, BucketProperties.Standard),
         "sortedsets" => new(name, DataType.SortedSet, 3, BucketProperties.Standard),
         "documents" => new(name, DataType.Document, 3, BucketProperties.Standard),
+        "gossipcluster-subscriptions" => new(name, DataType.Set, 3, BucketProperties.Standard with { DecidesAll = true })
+        {
+            IsAtomic = true,
+        },
         _ => null,
     };
 

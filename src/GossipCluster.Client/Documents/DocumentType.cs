@@ -102,7 +102,7 @@ public sealed partial class DocumentType : BucketType<JsonElement>
         string bucket, string? key = null, WatchOptions? options = null, CancellationToken cancel = default) =>
         WatchAsAsync(bucket, key, changed => Parse<T>(changed.Value, bucket, changed.Key), WithKeyPrefix<T>(key, options), cancel);
 
-    private T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
+    internal T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
 
     private async Task<Written<T>> ParseAsync<T>(string bucket, Task<Written<JsonElement>> writing)
     {

@@ -1,0 +1,116 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using GossipCluster.Client;
+
+namespace GossipCluster.Extensions.Subscriptions;
+
+/// <summary>The documents of a subscription in the cluster. One of another class counts as absent.</summary>
+internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId subscription, DocumentType documents)
+    where T : class
+{
+    private const int DecidingReadsMax = 16;
+
+    private readonly ClassScope _class = documents.ScopeOf<T>();
+
+    public IAsyncEnumerable<WatchEvent> WatchAsync(WatchOptions options, CancellationToken cancel)
+    {
+        options = options with { Snapshot = true, Prefix = _class.KeyPrefix };
+        return subscription.Bucket is { } bucket
+            ? store.WatchAsync(new DataKey(subscription.BucketType, bucket, Key: null), options, cancel)
+            : store.WatchTypeAsync(subscription.BucketType, options, cancel);
+    }
+
+    public Notice NoticeOf(WatchEvent.Changed changed)
+    {
+        if (changed.Type != "document")
+            throw new InvalidOperationException($"A subscription needs documents, but its bucket type has the data type {changed.Type}.");
+
+        var id = new DocumentId(subscription.Bucket ?? changed.Bucket!, changed.Key);
+        return new Notice(id, TagOf(id, changed.Value), changed.Context, JsonMarshal.GetRawUtf8Value(changed.Value).Length);
+    }
+
+    public Notice NoticeOf(WatchEvent.Deleted deleted) =>
+        new(new DocumentId(subscription.Bucket ?? deleted.Bucket!, deleted.Key), Tag.Absent, deleted.Context);
+
+    /// <summary>Reads with the contexts of the notices. A plain read could be older, and no further event would come.</summary>
+    public async Task<List<Reading>> ReadAsync(List<Notice> notices, CancellationToken cancel)
+    {
+        var readings = await ReadTogetherAsync(notices.FindAll(notice => !notice.Tag.IsAbsent), cancel);
+        foreach (var absent in notices.Where(notice => notice.Tag.IsAbsent).Chunk(DecidingReadsMax))
+            readings.AddRange(await Task.WhenAll(absent.Select(notice => ConfirmAsync(notice, cancel))));
+        return readings;
+    }
+
+    /// <exception cref="JsonException">The document does not fit the class.</exception>
+    public ChangedDocument<T> Parse(Reading reading, long fence)
+    {
+        var (bucket, key) = reading.Notice.Id;
+        var value = reading.Tag.IsAbsent ? null : documents.Parse<T>(reading.Value, bucket, key);
+        return new ChangedDocument<T>(bucket, key, value) { Fence = fence, Delete = cancel => DeleteAsync(reading, cancel) };
+    }
+
+    private async Task<List<Reading>> ReadTogetherAsync(List<Notice> notices, CancellationToken cancel)
+    {
+        if (notices.Count == 0) return [];
+        try
+        {
+            var reads = notices.ConvertAll(notice => new BatchItem(KeyOf(notice.Id), Operation: null) { Context = notice.Context });
+            return [.. notices.Zip(await store.BatchAsync(reads, cancel), ReadingOf)];
+        }
+        catch (GossipClusterException failed)
+        {
+            return notices.ConvertAll(notice => new Reading(notice) { Error = failed });
+        }
+    }
+
+    private Reading ReadingOf(Notice notice, BatchResult result)
+    {
+        if (result.IsDone) return ReadingOf(notice, result.Body.GetProperty("value"));
+        if (result.Status == (int)HttpStatusCode.NotFound) return new Reading(notice);
+
+        var failure = result.Status < (int)HttpStatusCode.InternalServerError ? Failure.Refused : Failure.Unavailable;
+        var title = result.Body.TryGetProperty("title", out var text) ? text.GetString() : null;
+        return new Reading(notice) { Error = new GossipClusterException(failure, result.Body.GetRawText()) { Title = title } };
+    }
+
+    private Reading ReadingOf(Notice notice, JsonElement value) => new(notice, TagOf(notice.Id, value), value);
+
+    /// <summary>The feed follows one copy, which can be behind or be an empty fallback. So only a majority proves a delete.</summary>
+    private async Task<Reading> ConfirmAsync(Notice notice, CancellationToken cancel)
+    {
+        try
+        {
+            return ReadingOf(notice, (await DecideAsync(notice, cancel)).Value);
+        }
+        catch (GossipClusterException failed)
+        {
+            return new Reading(notice) { Error = failed };
+        }
+    }
+
+    private async Task<bool> DeleteAsync(Reading handled, CancellationToken cancel)
+    {
+        var id = handled.Notice.Id;
+        var present = await DecideAsync(handled.Notice, cancel);
+        if (!present.Exists) return true;
+        if (TagOf(id, present.Value) != handled.Tag) return false;
+        try
+        {
+            await store.DeleteWithAsync(KeyOf(id), new WriteOptions { IfMatch = present.ETag }, cancel);
+            return true;
+        }
+        catch (GossipClusterException refused) when (refused.IsConditionFailed)
+        {
+            return false;
+        }
+    }
+
+    private Task<Datum<JsonElement>> DecideAsync(Notice notice, CancellationToken cancel) =>
+        store.ReadJsonAsync(KeyOf(notice.Id), new ReadOptions { Decides = true, AtLeast = notice.Context }, cancel);
+
+    private Tag TagOf(DocumentId id, JsonElement value) =>
+        value.ValueKind == JsonValueKind.Object && _class.Includes(id.Key, value) ? Tag.Of(value) : Tag.Absent;
+
+    private DataKey KeyOf(DocumentId id) => new(subscription.BucketType, id.Bucket, id.Key);
+}

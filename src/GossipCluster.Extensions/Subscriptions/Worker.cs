@@ -1,0 +1,143 @@
+using System.Threading.Channels;
+using GossipCluster.Client;
+
+namespace GossipCluster.Extensions.Subscriptions;
+
+/// <summary>Runs a subscription during one lease. It can be killed at any point (docs/design.md#0091).</summary>
+/// <remarks>
+/// <code>
+///   feed -> backlog -> read, and open the records -> handlers -> close the records
+/// </code>
+/// </remarks>
+internal sealed class Worker<T>(
+    DocumentSource<T> source, Records records, Backlog backlog, SubscriptionStatus status, SubscriptionOptions options)
+    where T : class
+{
+    private const int BadContextAttemptsMax = 6;
+
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly Channel<Reading> _opened = Channel.CreateBounded<Reading>(options.ConcurrencyMax);
+    private readonly Channel<(Notice Notice, Tag Tag)> _handled = Channel.CreateBounded<(Notice, Tag)>(2 * Backlog.BatchCountMax);
+
+    /// <summary>Runs until it is cancelled or a step fails. No call of the handler is running when it ends.</summary>
+    public async Task RunAsync(long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken cancel)
+    {
+        using var working = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var closing = new CancellationTokenSource();
+        var closer = CloseAsync(closing.Token);
+
+        // One batch is read and opened while the handlers take another.
+        Task[] steps =
+        [
+            .. Enumerable.Range(0, options.ConcurrencyMax).Select(_ => HandleAsync(fence, handle, working.Token)),
+            OpenAsync(working.Token), OpenAsync(working.Token), TickAsync(working.Token), WatchAsync(working.Token),
+        ];
+        var ended = await Task.WhenAny([closer, .. steps]);
+        await working.CancelAsync();
+        await Task.WhenAll(steps).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // Otherwise each deployment would repeat the calls that had just finished.
+        _handled.Writer.Complete();
+        closing.CancelAfter(CloseTimeout);
+        await closer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended;
+    }
+
+    private async Task WatchAsync(CancellationToken cancel)
+    {
+        var watch = new WatchOptions
+        {
+            RetryAfter = options.RetryDelay,
+            OnUnavailable = () => status.Interrupted(new GossipClusterException(Failure.Unavailable, "No node sends the change feed.")),
+        };
+        await foreach (var received in source.WatchAsync(watch, cancel))
+        {
+            switch (received)
+            {
+                case WatchEvent.Changed changed:
+                    backlog.Add(source.NoticeOf(changed));
+                    break;
+                case WatchEvent.Deleted deleted:
+                    backlog.Add(source.NoticeOf(deleted));
+                    break;
+                case WatchEvent.Reset:
+                    backlog.BeginSnapshot();
+                    break;
+                case WatchEvent.Position:
+                    backlog.EndSnapshot();
+                    status.Connected();
+                    break;
+            }
+        }
+    }
+
+    private async Task TickAsync(CancellationToken cancel)
+    {
+        using var timer = new PeriodicTimer(options.RetryDelay);
+        while (await timer.WaitForNextTickAsync(cancel)) backlog.Tick();
+    }
+
+    private async Task OpenAsync(CancellationToken cancel)
+    {
+        while (await backlog.WaitAsync(cancel))
+        {
+            var readings = await source.ReadAsync(backlog.Take(), cancel);
+            if (readings.Find(reading => reading.Error is not null) is { } unread) status.ReadFailed(unread.Notice.Id, unread.Error!);
+
+            List<Reading> changed = [];
+            foreach (var reading in readings)
+            {
+                if (reading.Error is not null || reading.IsInDoubt) ReadLater(reading);
+                else if (reading.Tag == records.Tags.GetValueOrDefault(reading.Notice.Id)) backlog.Finish(reading.Notice);
+                else changed.Add(reading);
+            }
+
+            await records.SetAsync(changed.Select(reading => (reading.Notice.Id, Tag.Open)), cancel);
+            foreach (var reading in changed) await _opened.Writer.WriteAsync(reading, cancel);
+        }
+    }
+
+    private void ReadLater(Reading reading)
+    {
+        var attempts = backlog.Postpone(reading.Notice, hasFailed: false);
+
+        // The next worker gets new contexts with its snapshot.
+        if (reading.HasBadContext && attempts >= BadContextAttemptsMax) throw reading.Error!;
+    }
+
+    private async Task HandleAsync(long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var reading = await _opened.Reader.ReadAsync(cancel);
+            try
+            {
+                var changed = source.Parse(reading, fence);
+                await handle(changed, cancel);
+                var handled = (reading.Notice, changed.IsDeletedByHandler ? Tag.Absent : reading.Tag);
+
+                // The first attempt also succeeds while the worker stops.
+                if (!_handled.Writer.TryWrite(handled)) await _handled.Writer.WriteAsync(handled, cancel);
+                status.Handled();
+            }
+            catch (Exception failed) when (!cancel.IsCancellationRequested)
+            {
+                var attempts = backlog.Postpone(reading.Notice, hasFailed: true);
+                status.HandlerFailed(reading.Notice.Id, attempts, failed);
+            }
+        }
+    }
+
+    private async Task CloseAsync(CancellationToken cancel)
+    {
+        while (await _handled.Reader.WaitToReadAsync(cancel))
+        {
+            List<(Notice Notice, Tag Tag)> batch = [];
+            while (batch.Count < Backlog.BatchCountMax && _handled.Reader.TryRead(out var handled)) batch.Add(handled);
+
+            await records.SetAsync(batch.Select(handled => (handled.Notice.Id, handled.Tag)), cancel);
+            foreach (var (notice, _) in batch) backlog.Finish(notice);
+        }
+    }
+}
