@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace GossipCluster.Client;
@@ -32,9 +33,9 @@ public sealed partial class GossipClusterClient
     {
         for (var attempt = 1; ; attempt++)
         {
-            var present = await IndexesAsync(path, cancel);
+            var (present, unconfirmed) = await IndexesAsync(path, cancel);
             var all = new JsonArray([.. present.Union(indexes, StringComparer.Ordinal).Select(index => (JsonNode)index)]);
-            if (all.Count == present.Length) return;
+            if (all.Count == present.Length && !indexes.Any(unconfirmed.Contains)) return;
             if (attempt > IndexAttemptsMax) break;
             if (await TryAddIndexesAsync(path, indexes, cancel)) continue;
 
@@ -52,7 +53,7 @@ public sealed partial class GossipClusterClient
         for (var attempt = 0; attempt < _nodes.Count; attempt++)
         {
             var names = new JsonArray([.. indexes.Select(index => (JsonNode)index)]);
-            using var response = await PutPropertyAsync(path, "add_indexes", names, cancel);
+            using var response = await AddUntilCheckedAsync(path, names, cancel);
             var refusal = response.StatusCode == HttpStatusCode.BadRequest ? await Problem.OfAsync(response, cancel) : null;
             if (refusal?.Sentence.StartsWith("add_indexes is not a property", StringComparison.Ordinal) == true) continue;
 
@@ -63,23 +64,39 @@ public sealed partial class GossipClusterClient
         return false;
     }
 
+    /// <summary>A node answers after some seconds that it is still checking a unique index, and goes on with that.</summary>
+    private async Task<HttpResponseMessage> AddUntilCheckedAsync(string path, JsonArray names, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var response = await PutPropertyAsync(path, "add_indexes", names.DeepClone().AsArray(), cancel);
+            var problem = response.StatusCode == HttpStatusCode.ServiceUnavailable ? await Problem.OfAsync(response, cancel) : null;
+            if (problem?.Title != "index-building") return response;
+
+            response.Dispose();
+        }
+    }
+
     private Task<HttpResponseMessage> PutPropertyAsync(string path, string name, JsonArray value, CancellationToken cancel)
     {
         var body = new JsonObject { ["props"] = new JsonObject { [name] = value } };
         return SendAsync(HttpMethod.Put, path, body.ToJsonString(), null, repeatable: true, cancel);
     }
 
-    private async Task<string[]> IndexesAsync(string path, CancellationToken cancel)
+    private async Task<(string[] Present, string[] Unconfirmed)> IndexesAsync(string path, CancellationToken cancel)
     {
         try
         {
-            var properties = (await JsonAsync(HttpMethod.Get, path, cancel: cancel)).GetProperty("props");
-            return properties.TryGetProperty("indexes", out var all) ? [.. all.EnumerateArray().Select(index => index.GetString()!)] : [];
+            var answer = await JsonAsync(HttpMethod.Get, path, cancel: cancel);
+            return (NamesIn(answer.GetProperty("props"), "indexes"), NamesIn(answer, "unconfirmed_indexes"));
         }
         catch (GossipClusterException unknown) when (unknown.Title == Problem.UnknownType)
         {
             // A type such as "documents" is created by the first change of its properties.
-            return [];
+            return ([], []);
         }
+
+        static string[] NamesIn(JsonElement json, string member) =>
+            json.TryGetProperty(member, out var all) ? [.. all.EnumerateArray().Select(index => index.GetString()!)] : [];
     }
 }

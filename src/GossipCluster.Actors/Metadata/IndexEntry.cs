@@ -4,21 +4,25 @@ using GossipCluster.Core.Data.Indexes;
 
 namespace GossipCluster.Actors.Metadata;
 
-/// <summary>The metadata entry <c>index/type/name</c>: whether a bucket type has one index. Its value is the byte 1 or 0.</summary>
+/// <summary>The metadata entry <c>index/type/name</c>: whether a bucket type has one index.</summary>
 /// <remarks>
 /// Of two concurrent changes of a type, only one entry <c>type/name</c> survives, with its list of indexes. These entries correct that
-/// list, so that changes of different indexes all stay.
+/// list, so that changes of different indexes all stay. The value is the byte 0 or 1, or 2 for a confirmed unique index.
 /// </remarks>
 internal sealed record IndexEntry(string Type, string Index, bool Exists)
 {
+    private const byte Confirmed = 2;
+
+    public bool IsConfirmed { get; init; }
+
     public string Name => $"{MetadataName.IndexPrefix}{Uri.EscapeDataString(Type)}/{Index}";
 
     /// <summary>Null for any other entry.</summary>
     public static IndexEntry? Read(MetadataEntry entry)
     {
         if (!entry.Name.StartsWith(MetadataName.IndexPrefix, StringComparison.Ordinal)) return null;
-        if (entry.Name.Split('/', 3) is not [_, var type, var index] || entry.Value.Span is not [<= 1 and var flag]) return null;
-        return new IndexEntry(Uri.UnescapeDataString(type), index, flag == 1);
+        if (entry.Name.Split('/', 3) is not [_, var type, var index] || entry.Value.Span is not [<= Confirmed and var flag]) return null;
+        return new IndexEntry(Uri.UnescapeDataString(type), index, flag > 0) { IsConfirmed = flag == Confirmed };
     }
 
     /// <summary>The indexes of a stored type after its entries. Concurrent additions can make them more than a type may have.</summary>
@@ -28,7 +32,7 @@ internal sealed record IndexEntry(string Type, string Index, bool Exists)
         foreach (var (_, index, exists) in entries.Where(entry => entry.Type == stored.Name))
         {
             // The entry may be meant for a type of the same name that has lost against this one.
-            var fits = new IndexList([index]).ConflictWith(stored.DataType) is null;
+            var fits = new IndexList([index]).ConflictWith(stored.DataType) is null && (stored.IsAtomic || !IndexList.IsUnique(index));
             if (!exists) names.Remove(index);
             else if (fits && !names.Contains(index)) names.Add(index);
         }
@@ -36,5 +40,5 @@ internal sealed record IndexEntry(string Type, string Index, bool Exists)
         return names;
     }
 
-    public byte[] ToValue() => [Exists ? (byte)1 : (byte)0];
+    public byte[] ToValue() => [IsConfirmed ? Confirmed : Exists ? (byte)1 : (byte)0];
 }

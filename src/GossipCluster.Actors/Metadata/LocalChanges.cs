@@ -26,7 +26,9 @@ internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
         }
         else
         {
-            _pending.Add(wanted, caller, HasLeft(parts.Node.Name));
+            var forAll = command is MetadataProtocol.PutType { Change: { NeedsAllMembers: true } change } ? change.Type.Name : null;
+            _pending.Add(wanted, caller, HasLeft(parts.Node.Name), forAll is null ? null : PossibleProposers());
+            if (forAll is not null) SendIndexesOf(forAll);
             ChangeDecision.EntriesBefore(parts.Table.Staged, command, parts.Node.Name).ForEach(parts.Writer.Stage);
             if (entry is not null) parts.Writer.Stage(entry);
             else if (!wanted.Beats(parts.Table.Durable.Find(wanted.Name))) Spread(wanted);
@@ -51,6 +53,20 @@ internal sealed class LocalChanges(MetadataParts parts, TimeSpan spreadWait)
     public void Expire() => Reply(_pending.Expire(parts.Now));
 
     private bool HasLeft(NodeName node) => parts.Table.Durable.StandingOf(node) == RingStanding.Left;
+
+    /// <summary>A node that is joining or leaving counts too, as long as it runs.</summary>
+    private IEnumerable<NodeName> PossibleProposers() =>
+        parts.Directory.View.Ring.Members.Select(member => member.Name).Union(parts.Peers.Reachable).Where(node => node != parts.Node.Name);
+
+    /// <summary>Peers confirm only the entry of the type, which an outdated entry of an index would override.</summary>
+    private void SendIndexesOf(string type)
+    {
+        var all = parts.Table.Durable.Under(MetadataName.IndexPrefix);
+        foreach (var entry in all.Where(entry => IndexEntry.Read(entry) is { Exists: true } index && index.Type == type))
+        {
+            foreach (var peer in parts.Peers.Reachable) parts.Sender.Send(peer, new MetadataMessage.Entries([entry]));
+        }
+    }
 
     /// <summary>The change is in force here already. Other nodes may lack it.</summary>
     private void Spread(MetadataEntry entry)

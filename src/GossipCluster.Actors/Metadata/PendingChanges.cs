@@ -18,9 +18,9 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
     /// <summary>When to call <see cref="Expire"/>; null if nothing waits for other nodes.</summary>
     public TimeSpan? NextDeadline => _all.Min(change => change.Missing is null ? (TimeSpan?)null : change.Deadline);
 
-    /// <summary>The caller waits for this entry.</summary>
-    public void Add(MetadataEntry entry, IActorRef caller, bool hasLeft = false) =>
-        _all.Add(new Change(entry, caller) { Nodes = hasLeft ? 0 : 1 });
+    /// <summary>The caller waits for this entry. It fails unless all <paramref name="required"/> nodes confirm it.</summary>
+    public void Add(MetadataEntry entry, IActorRef caller, bool hasLeft = false, IEnumerable<NodeName>? required = null) =>
+        _all.Add(new Change(entry, caller) { Nodes = hasLeft ? 0 : 1, Required = [.. required ?? []] });
 
     /// <summary>An entry is on this node's disk.</summary>
     /// <param name="entry">What the durable table holds under that name.</param>
@@ -58,6 +58,7 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
             foreach (var change in _all)
             {
                 if (version.Name != change.Entry.Name || version.Against(change.Entry.Version) < 0) continue;
+                change.Required.Remove(node);
                 var wasMissing = change.Missing?.Remove(node) == true;
                 if (wasMissing && !hasLeft) change.Nodes++;
             }
@@ -88,6 +89,8 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
 
     private static ChangeReply ReplyTo(Change change) => change is { IsUnwritten: true, Nodes: 0 }
         ? new ChangeReply.Undecided("This node cannot write to its disk, and no member has confirmed the change yet: try again.")
+        : change.Required.Count > 0
+            ? new ChangeReply.Undecided($"It needs every member, but has not reached {string.Join(", ", change.Required)}.")
         : new ChangeReply.Done(change.Nodes);
 
     /// <summary>True if another node changed the same type, bucket or token at the same time, and its change wins.</summary>
@@ -118,6 +121,9 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
 
         /// <summary>Nodes that have not confirmed yet; null until the entry is on this node's disk.</summary>
         public HashSet<NodeName>? Missing { get; set; }
+
+        /// <summary>Nodes that must still confirm, even if they are unreachable.</summary>
+        public required HashSet<NodeName> Required { get; init; }
 
         public TimeSpan Deadline { get; set; }
 

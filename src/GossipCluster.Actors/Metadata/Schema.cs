@@ -55,7 +55,7 @@ internal sealed record Schema
     }
 
     /// <summary>The entries that give a type exactly these indexes, removals first.</summary>
-    public IEnumerable<IndexEntry> EntriesFor(BucketType type)
+    public IEnumerable<IndexEntry> EntriesFor(BucketType type, string? confirmed)
     {
         var stored = Stored.GetValueOrDefault(type.Name) ?? type with { Properties = BucketProperties.Standard };
         var before = IndexEntry.Correct(stored, IndexEntries.Values);
@@ -65,6 +65,8 @@ internal sealed record Schema
         var removed = Stored.ContainsKey(type.Name) ? before.Except(after, StringComparer.Ordinal) : [];
         foreach (var index in removed) yield return new IndexEntry(type.Name, index, Exists: false);
         foreach (var index in after.Except(before, StringComparer.Ordinal)) yield return new IndexEntry(type.Name, index, Exists: true);
+        if (confirmed is not null && after.Contains(confirmed, StringComparer.Ordinal) && !IsConfirmed(type.Name, confirmed))
+            yield return new IndexEntry(type.Name, confirmed, Exists: true) { IsConfirmed = true };
     }
 
     /// <summary>The error for a caller whose change lost against another node's change, made at the same time.</summary>
@@ -108,11 +110,16 @@ internal sealed record Schema
         return properties?.Quorums.Validate(known.N) is [var error, ..] ? new MetadataError.Schema(error.Sentence) : null;
     }
 
+    private bool IsConfirmed(string type, string index) =>
+        IndexEntries.GetValueOrDefault(new IndexEntry(type, index, Exists: true).Name) is { IsConfirmed: true };
+
     private Schema Refresh(string name)
     {
         if (!Stored.TryGetValue(name, out var stored)) return this;
         var indexes = new IndexList([.. IndexEntry.Correct(stored, IndexEntries.Values).Take(IndexList.CountMax)]);
-        var types = Types.SetItem(name, stored with { Properties = stored.Properties with { Indexes = indexes } });
+        var unconfirmed = new IndexList([.. indexes.Names.Where(index => IndexList.IsUnique(index) && !IsConfirmed(name, index))]);
+        var type = stored with { Properties = stored.Properties with { Indexes = indexes }, UnconfirmedIndexes = unconfirmed };
+        var types = Types.SetItem(name, type);
         return this with { Types = types, All = [.. types.Values] };
     }
 

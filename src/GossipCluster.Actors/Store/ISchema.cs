@@ -80,6 +80,9 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     /// <summary>True if each bucket lives in one partition, so that a request can change several of its keys. It never changes.</summary>
     public bool IsAtomic { get; init; }
 
+    /// <summary>The unique indexes whose declaration has not succeeded yet: see <see cref="UniqueDeclarations"/>.</summary>
+    public IndexList UnconfirmedIndexes { get; init; } = IndexList.None;
+
     /// <summary>The type that the first command of a Redis client creates; null for other names.</summary>
     public static BucketType? OfferedToRedis(string name) => name == Redis.Name ? Redis : name == RedisAtomic.Name ? RedisAtomic : null;
 
@@ -116,6 +119,8 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     {
         ArgumentNullException.ThrowIfNull(properties);
         if (properties.Indexes.ConflictWith(DataType) is { } conflict) yield return ("indexes", conflict);
+        else if (!IsAtomic && properties.Indexes.Names.Any(IndexList.IsUnique))
+            yield return ("indexes", "can be unique only in an atomic type. Elsewhere, both sides of a split could take the same value");
         if (!IsAtomic) yield break;
         if (DataType == DataType.Limit) yield return ("atomic", "is not for limits, which never decide");
         if (properties.Evict) yield return ("evict", "would delete single keys of a transaction in an atomic type");

@@ -19,6 +19,12 @@ public sealed record TypeChange(BucketType Type)
     /// <summary>True if an existing type keeps all its other properties.</summary>
     public bool IsOnlyOfIndexes { get; init; }
 
+    /// <summary>True if the change succeeds only when every member has the type with its indexes.</summary>
+    internal bool NeedsAllMembers { get; init; }
+
+    /// <summary>A unique index that all members enforce, and that has no duplicates.</summary>
+    internal string? ConfirmedIndex { get; init; }
+
     /// <summary>Returns the type after the change.</summary>
     /// <param name="present">The type before it; null if there is none.</param>
     public BucketType ApplyTo(BucketType? present)

@@ -53,6 +53,8 @@ public sealed class MemoryParts : ISchema, IDisposable
         lock (_gate)
         {
             var type = change.ApplyTo(Find(change.Type.Name));
+            var indexes = _schema.Refuse(type) is null ? _schema.EntriesFor(type, change.ConfirmedIndex).ToList() : [];
+            foreach (var index in indexes) _schema = _schema.With(MetadataEntry.Of(index.Name, 1, Self, index.ToValue()));
             return new(Put(MetadataName.Type(type.Name), SchemaValue.Of(type), schema => schema.Refuse(type)));
         }
     }

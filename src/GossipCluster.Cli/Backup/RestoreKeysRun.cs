@@ -11,6 +11,7 @@ internal sealed class RestoreKeysRun(
 {
     private KeyProgress? _changed;
     private bool _tellsDevices;
+    private bool _hasUniqueIndex;
     private ClusterTime _time = new(DateTimeOffset.UtcNow);
     private List<KeyContent> _largeInProgress = [];
 
@@ -83,6 +84,7 @@ internal sealed class RestoreKeysRun(
         var indexes = new IndexWait(node, Times, progress);
         indexes.Note(scope.Type, scope.Bucket);
         await indexes.RunAsync(cancel);
+        if (_hasUniqueIndex) await new RestoredDuplicates(node, progress).ReportAsync(scope.Type, scope.Bucket, cancel);
         return _changed!.Count;
     }
 
@@ -90,7 +92,7 @@ internal sealed class RestoreKeysRun(
     {
         _changed = new KeyProgress("changed", progress) { Total = plan.Changes.Count };
 
-        using var writer = new KeyWriter(node, Times, progress) { Clock = _time };
+        using var writer = new KeyWriter(node, Times, progress) { Clock = _time, AllowsDuplicatesIn = _hasUniqueIndex ? [scope.Type] : [] };
         var toWrite = plan.KeysTo(KeyChange.Create).Concat(plan.KeysTo(KeyChange.Replace)).ToHashSet(StringComparer.Ordinal);
         await foreach (var group in Chosen.ReadAsync(cancel).Where(key => toWrite.Contains(key.Key)).InGroupsAsync())
         {
@@ -172,6 +174,7 @@ internal sealed class RestoreKeysRun(
         var path = $"/types/{Uri.EscapeDataString(scope.Type)}/buckets/{Uri.EscapeDataString(scope.Bucket)}/props";
         var props = (await node.GetAsync(path, cancel)).GetProperty("props");
         _tellsDevices = !CreatesOnly && RestoreNotices.AreNeededFor(props);
+        _hasUniqueIndex = RestoredDuplicates.ArePossibleIn(props);
         var now = props.TextOf("datatype");
         if (now != datatype)
             throw new CommandException($"'{scope.Type}' has the data type {now} in this cluster, but {datatype} in the backup.");

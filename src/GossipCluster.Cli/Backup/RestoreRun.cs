@@ -18,6 +18,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     private KeyProgress _restored = new("restored", progress);
     private bool _hasBegun;
     private long _expired;
+    private string[] _uniqueTypes = [];
 
     /// <summary>How long a write is repeated. The cluster may be new, and still be forming.</summary>
     public RetryTimes Times { get; init; } = RetryTimes.Default with { Patience = TimeSpan.FromSeconds(90) };
@@ -47,9 +48,10 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         await target.ClaimAsync(cancel);
 
         _hasBegun = true;
-        var schema = new RestoredSchema(node, chain[0]);
+        var schema = new RestoredSchema(node, chain[0], progress);
         var indexes = new IndexWait(node, Times, progress);
         await schema.CreateTypesAsync(cancel);
+        _uniqueTypes = await schema.UniqueTypesAsync(cancel);
         try
         {
             await WriteAsync(chain, partitions, target, indexes, cancel);
@@ -67,6 +69,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         await _restored.DuringAsync("Checking the files of the backup", RequireUndamagedAsync(chain, cancel));
         await schema.SetPropertiesAsync(cancel);
         AnswersQueries = await indexes.RunAsync(cancel);
+        foreach (var type in _uniqueTypes) await new RestoredDuplicates(node, progress).ReportAsync(type, bucket: null, cancel);
         await target.ReleaseAsync(cancel);
         return (_restored.Count, _expired);
 
@@ -96,7 +99,10 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 
         using var cluster = await WholeClusterAsync(cancel);
         var time = await ClusterTime.ReadAsync(node, progress, cancel);
-        using var writer = new KeyWriter(cluster, Times, progress) { Clock = time, SavesOldValues = false };
+        using var writer = new KeyWriter(cluster, Times, progress)
+        {
+            Clock = time, SavesOldValues = false, AllowsDuplicatesIn = _uniqueTypes,
+        };
 
         // A cluster whose keys were all deleted still knows its devices.
         var notices = new RestoreNotices(cluster, Times, progress);

@@ -6,7 +6,7 @@ using GossipCluster.Client;
 namespace GossipCluster.Cli.Backup;
 
 /// <summary>Gives a cluster the bucket types and properties of a backup.</summary>
-internal sealed class RestoredSchema(GossipClusterClient node, BackupManifest backup)
+internal sealed class RestoredSchema(GossipClusterClient node, BackupManifest backup, Action<string> progress)
 {
     public bool HasIndexes => IndexedTypes.Any();
 
@@ -27,6 +27,19 @@ internal sealed class RestoredSchema(GossipClusterClient node, BackupManifest ba
 
             await PutAsync($"/types/{Escape(type, "name")}", atCreation, cancel);
         }
+    }
+
+    /// <summary>The types of the backup that have unique indexes in this cluster, where an application may have declared more.</summary>
+    public async Task<string[]> UniqueTypesAsync(CancellationToken cancel)
+    {
+        List<string> names = [];
+        foreach (var type in backup.Types.EnumerateArray().Where(type => RestoreNotices.AreNeededFor(type.GetProperty("props"))))
+        {
+            var present = await node.GetAsync($"/types/{Escape(type, "name")}/props", cancel);
+            if (RestoredDuplicates.ArePossibleIn(present.GetProperty("props"))) names.Add(type.GetProperty("name").GetString()!);
+        }
+
+        return [.. names];
     }
 
     /// <summary>Frees the memory of the indexes until <see cref="SetPropertiesAsync"/> declares them again.</summary>
@@ -64,6 +77,16 @@ internal sealed class RestoredSchema(GossipClusterClient node, BackupManifest ba
 
     private static string Escape(JsonElement json, string name) => Uri.EscapeDataString(json.GetProperty(name).GetString()!);
 
-    private Task<JsonElement> PutAsync(string path, JsonObject props, CancellationToken cancel) =>
-        node.JsonAsync(HttpMethod.Put, path, new JsonObject { ["props"] = props }.ToJsonString(), cancel);
+    private async Task PutAsync(string path, JsonObject props, CancellationToken cancel)
+    {
+        try
+        {
+            await node.JsonAsync(HttpMethod.Put, path, new JsonObject { ["props"] = props }.ToJsonString(), cancel);
+        }
+        catch (GossipClusterException failed) when (failed.Title is "index-has-duplicates" or "index-building" or "index-unconfirmed")
+        {
+            // The properties are stored, and the keys matter more.
+            progress($"Warning: {failed.Sentence}");
+        }
+    }
 }

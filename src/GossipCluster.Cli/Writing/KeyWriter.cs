@@ -27,6 +27,9 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     /// <summary>False if no key has a value that must survive a <see cref="PartedWrite"/> that fails.</summary>
     public bool SavesOldValues { get; init; } = true;
 
+    /// <summary>The bucket types whose unique indexes shall refuse no replacement.</summary>
+    public IReadOnlyCollection<string> AllowsDuplicatesIn { get; init; } = [];
+
     /// <summary>What an interruption leaves of the keys that are not done.</summary>
     public string OtherKeys => _hasParts
         ? "A key that was too large for one write may have a part of its new value, unless it is named above with its old one. "
@@ -139,6 +142,7 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     private async Task<JsonElement> WriteDocumentAsync(KeyContent key, Replacement value, CancellationToken cancel)
     {
         var entry = value.EntryOf(Rebuild.OperationsOf(key).Single());
+        if (AllowsDuplicatesIn.Contains(key.Type, StringComparer.Ordinal)) entry["allow_duplicates"] = true;
         if (!IsLong(key)) return await _writes.ResultAsync(entry, cancel);
 
         var whole = await _large.SendAsync(entry, cancel);

@@ -34,6 +34,7 @@ internal static class Catalog
         OnDevices.WireCode => DeviceWire.Form,
         SearchBucket.WireCode => SearchBucket.Form,
         AtomicBatch.WireCode => AtomicBatch.Form,
+        FindDuplicates.WireCode => FindDuplicates.Form,
         RunInBucket.WireCode => RunInBucket.Form,
         RunCommands.WireCode => RunCommands.Form,
         _ => null,

@@ -5,13 +5,18 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 namespace GossipCluster.Node.Embedding;
 
 /// <summary>Creates the bucket types and indexes that an application declares. Other differences are only reported.</summary>
-internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISchema schema, ILogger log)
+internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISchema schema, UniqueDeclarations unique, ILogger log)
 {
+    // A search for duplicates reads whole indexes, and only a person can remove them.
+    private static readonly TimeSpan PauseAfterDuplicates = TimeSpan.FromMinutes(1);
+
+    private readonly Dictionary<string, long> _duplicatesFoundAt = new(StringComparer.Ordinal);
+
     // Why the last attempt to create a type or its indexes has failed.
     private readonly ConcurrentDictionary<string, string> _causes = new(StringComparer.Ordinal);
 
     /// <summary>True if this node knows a type of each name, with its indexes.</summary>
-    public bool Exist => all.All(declared => schema.Find(declared.Name) is { } type && declared.WithIndexes(type) is null);
+    public bool Exist => all.All(declared => schema.Find(declared.Name) is { } type && !LacksIndexes(declared, type));
 
     /// <summary>Why a declared type cannot be used yet; null if it exists, or was not declared.</summary>
     public string? WhyMissing(string name)
@@ -30,12 +35,9 @@ internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISc
     {
         foreach (var declared in all)
         {
-            if (schema.Find(declared.Name) is not { } existing || declared.WithIndexes(existing) is not { } indexed) continue;
+            if (schema.Find(declared.Name) is not { } existing || !LacksIndexes(declared, existing)) continue;
 
-            var change = new TypeChange(existing) { AddedIndexes = declared.Type.Properties.Indexes.Names, IsOnlyOfIndexes = true };
-            var cause = indexed.Properties.Indexes.ConflictWith(indexed.DataType) is { } conflict
-                ? $"Its indexes {conflict}."
-                : (await schema.ChangeTypeAsync(change, cancel)).Refusal;
+            var cause = await StoreIndexesAsync(declared, existing, cancel) ?? await ConfirmAsync(declared, cancel);
             if (cause is null || _causes.GetValueOrDefault(declared.Name) == cause) continue;
 
             SayNotIndexed(log, declared.Name, cause);
@@ -62,10 +64,33 @@ internal sealed partial class DeclaredTypes(IReadOnlyList<DeclaredType> all, ISc
         return problems.Length == 0 ? HealthCheckResult.Healthy(readiness) : HealthCheckResult.Degraded(problems);
     }
 
+    private static bool LacksIndexes(DeclaredType declared, BucketType existing) => declared.WithIndexes(existing) is not null
+        || existing.UnconfirmedIndexes.Names.Any(declared.Type.Properties.Indexes.Names.Contains);
+
+    private async Task<string?> StoreIndexesAsync(DeclaredType declared, BucketType existing, CancellationToken cancel)
+    {
+        if (declared.WithIndexes(existing) is not { } indexed) return null;
+        if (indexed.Properties.Indexes.ConflictWith(indexed.DataType) is { } conflict) return $"Its indexes {conflict}.";
+
+        var change = new TypeChange(existing) { AddedIndexes = declared.Type.Properties.Indexes.Names, IsOnlyOfIndexes = true };
+        return (await schema.ChangeTypeAsync(change, cancel)).Refusal;
+    }
+
+    private async Task<string?> ConfirmAsync(DeclaredType declared, CancellationToken cancel)
+    {
+        var clock = TimeProvider.System;
+        if (_duplicatesFoundAt.TryGetValue(declared.Name, out var at) && clock.GetElapsedTime(at) < PauseAfterDuplicates)
+            return _causes.GetValueOrDefault(declared.Name);
+
+        var failed = await unique.ConfirmAsync(declared.Name, declared.Type.Properties.Indexes.Names, cancel);
+        if (failed is { HasDuplicates: true }) _duplicatesFoundAt[declared.Name] = clock.GetTimestamp();
+        return failed?.Sentence;
+    }
+
     private string? ProblemOf(DeclaredType declared) => schema.Find(declared.Name) switch
     {
         null => WhyMissing(declared.Name),
-        var existing when declared.WithIndexes(existing) is not null =>
+        var existing when LacksIndexes(declared, existing) =>
             $"The bucket type '{declared.Name}' lacks declared indexes. {_causes.GetValueOrDefault(declared.Name)}".TrimEnd(),
         var existing when declared.Fits(existing) => null,
         var existing => $"The cluster has another bucket type '{declared.Name}': {declared.DifferencesFrom(schema, existing)}.",

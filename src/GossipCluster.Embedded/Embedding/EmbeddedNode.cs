@@ -73,7 +73,8 @@ internal sealed partial class EmbeddedNode : IApplicationNode, IAsyncDisposable,
         await _host.StartAsync(cancellationToken);
         (_address, _authorization) = (new Uri(_host.Urls.First()), settings.NeedsTokens ? $"Bearer {AdminToken.Of(settings.Secret)[0]}" : null);
         var directory = _host.Services.GetRequiredService<ClusterDirectory>();
-        var creation = new TypeCreation(new DeclaredTypes(declared, directory, _log), directory);
+        var unique = _host.Services.GetRequiredService<Actors.Store.UniqueDeclarations>();
+        var creation = new TypeCreation(new DeclaredTypes(declared, directory, unique, _log), directory);
         _creation = creation;
         _api = api;
         if (!settings.NeedsTokens) SayNoSecret(_address);

@@ -55,6 +55,8 @@ public sealed class InMemoryNode : IDisposable
 
     internal Actors.Store.ISchema Schema => _parts;
 
+    internal Actors.Store.UniqueDeclarations Declarations => Get<Actors.Store.UniqueDeclarations>();
+
     /// <inheritdoc/>
     public void Dispose()
     {
@@ -110,6 +112,7 @@ public sealed class InMemoryNode : IDisposable
             ("PUT", "/types/-") => await Get<SchemaEndpoints>().PutNewTypeAsync(http),
             ("GET", "/types/-/props") => Get<SchemaEndpoints>().GetProperties(http),
             ("PUT", "/types/-/props") => await Get<SchemaEndpoints>().PutPropertiesAsync(http),
+            ("GET", "/types/-/duplicates" or "/types/-/buckets/-/duplicates") => await Get<DuplicateEndpoints>().ListAsync(http),
             ("GET", "/health/ready") => await NodeEndpoints.ReadyAsync(http, _parts.Store, new PartHealth()),
             _ => new Refusal(404, "unknown-path", "A node in memory serves only data."),
         };

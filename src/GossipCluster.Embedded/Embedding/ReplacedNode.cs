@@ -16,7 +16,7 @@ internal sealed class ReplacedNode(InMemoryNode node, IOptions<GossipClusterOpti
         var declared = DeclaredType.ReadAll(options.Value.BucketTypes, errors);
         if (errors.Count > 0) throw new OptionsValidationException(Options.DefaultName, typeof(GossipClusterOptions), errors);
 
-        _types = new DeclaredTypes(declared, node.Schema, loggers.CreateLogger("GossipCluster.Node"));
+        _types = new DeclaredTypes(declared, node.Schema, node.Declarations, loggers.CreateLogger("GossipCluster.Node"));
         await _types.CreateMissingAsync(cancellationToken);
         await _types.AddIndexesAsync(cancellationToken);
         _types.ReportDifferences();

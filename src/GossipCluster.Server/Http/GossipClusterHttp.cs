@@ -1,5 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Text;
+using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Dashboard;
 using GossipCluster.Node.Http.Admin;
@@ -95,6 +97,9 @@ internal static class GossipClusterHttp
         services.AddSingleton<DocumentEndpoints>();
         services.AddSingleton<ListEndpoints>();
         services.AddSingleton<SchemaEndpoints>();
+        services.AddSingleton<DuplicateEndpoints>();
+        services.AddSingleton(
+            all => new UniqueDeclarations(all.GetRequiredService<IStore>(), () => all.GetRequiredService<ICluster>().State.Ring));
         services.AddSingleton<BatchEndpoints>();
         services.AddSingleton<AtomicEndpoints>();
         services.AddSingleton(new Core.Shards.Feeds.FeedToken(options.TokenKeys));

@@ -2,11 +2,12 @@ using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Indexes;
 using static GossipCluster.Actors.Tests.Metadata.TwoMembers;
 
 namespace GossipCluster.Actors.Tests.Metadata;
 
-/// <summary>The step "+a" adds the index /a, "-a" removes it, and "p" changes another property.</summary>
+/// <summary>The step "+a" adds the index /a, "-a" removes it, and "p" changes another property. "*" leaves room for two.</summary>
 public sealed class IndexEntryTests
 {
     private static readonly BucketType Documents = BucketType.Offered("documents")!;
@@ -18,8 +19,8 @@ public sealed class IndexEntryTests
     [InlineData("+a", "-a +c", "+b p +d", "", "bcd")]
     [InlineData("", "+a", "+b", "-a", "b")]
     [InlineData("+a", "-a", "p", "+a", "a")]
-    [InlineData("+a +b +c +d +e +f +g", "+h", "+i", "", "abcdefgi")]
-    [InlineData("+a +b +c +d +e +f +g", "+h", "+i", "-a", "bcdefgi")]
+    [InlineData("* +a", "+h", "+i", "", "ai")]
+    [InlineData("* +a", "+h", "+i", "-a", "i")]
     public void Changes_on_both_sides_of_a_split_merge(string before, string left, string right, string after, string expected)
     {
         var common = Run(TableOf(Capabilities.All), N1, before);
@@ -39,6 +40,26 @@ public sealed class IndexEntryTests
         Assert.Equal("ac", IndexesOf(table.Entries));
     }
 
+    [Theory]
+    [InlineData(7, "/a", true)]
+    [InlineData(8, "/a", false)]
+    [InlineData(31, "/a", false)]
+    [InlineData(0, "lower(/a)", false)]
+    [InlineData(0, """(/a,desc(/b)) where {"/c":1}""", false)]
+    public void Indexes_that_an_older_member_cannot_read_wait_for_its_upgrade(int others, string name, bool isReadable)
+    {
+        var command = new MetadataProtocol.PutType(new TypeChange(Documents) { AddedIndexes = [.. Numbered(others), name] });
+
+        var (early, refusal) = ChangeDecision.Decide(TableOf(Capabilities.All.Without(Capability.Searches)), command, N1);
+        var (entry, _) = ChangeDecision.Decide(TableOf(Capabilities.All), command, N1);
+
+        Assert.Equal(isReadable, early is not null);
+        Assert.Equal(isReadable ? null : "Upgrade n2 first", refusal?.Sentence.Split('.')[0]);
+        Assert.Equal(new IndexList(command.Change.AddedIndexes), Schema.Initial.With(entry!).Types[Documents.Name].Properties.Indexes);
+    }
+
+    private static IEnumerable<string> Numbered(int count) => Enumerable.Range(0, count).Select(number => $"/{number}");
+
     private static MetadataTable Run(MetadataTable table, NodeName node, string steps)
     {
         foreach (var step in steps.Split(' ', StringSplitOptions.RemoveEmptyEntries))
@@ -47,6 +68,7 @@ public sealed class IndexEntryTests
             {
                 ['+', var name] => new TypeChange(Documents) { AddedIndexes = [$"/{name}"], IsOnlyOfIndexes = true },
                 ['-', var name] => new TypeChange(Documents) { RemovedIndexes = [$"/{name}"], IsOnlyOfIndexes = true },
+                "*" => new TypeChange(Documents) { AddedIndexes = [.. Numbered(IndexList.CountMax - 2)] },
                 _ => new TypeChange(Documents with { Properties = Documents.Properties with { Priority = 1 } }),
             });
             var last = ChangeDecision.Decide(table, command, node).Entry;
@@ -60,6 +82,7 @@ public sealed class IndexEntryTests
     private static string IndexesOf(IEnumerable<MetadataEntry> entries)
     {
         var schema = entries.Aggregate(Schema.Initial, (earlier, entry) => earlier.With(entry));
-        return string.Concat(schema.Types[Documents.Name].Properties.Indexes.Names.Select(name => name[1]).Order());
+        var names = schema.Types[Documents.Name].Properties.Indexes.Names;
+        return string.Concat(names.Select(name => name[1]).Where(char.IsLetter).Order());
     }
 }

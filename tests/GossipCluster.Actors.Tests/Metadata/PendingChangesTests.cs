@@ -60,6 +60,18 @@ public sealed class PendingChangesTests
         Assert.IsType<ChangeReply.Refused>(Assert.Single(Replies(_changes.Saved(Entry(entry.Name, N2), [N2], TimeSpan.Zero))));
     }
 
+    [Fact]
+    public void A_change_that_needs_all_members_names_the_one_that_is_unreachable()
+    {
+        var entry = Entry(MetadataName.Type("users"), N1);
+        _changes.Add(entry, ActorRefs.Nobody, required: [N2, N3]);
+        _changes.Saved(entry, [N2], TimeSpan.Zero);
+
+        var reply = Assert.Single(Replies(_changes.Confirmed(N2, [entry.Version])));
+
+        Assert.EndsWith("has not reached n3.", Assert.IsType<ChangeReply.Undecided>(reply).Sentence, StringComparison.Ordinal);
+    }
+
     private static MetadataEntry Entry(string name, NodeName author) => MetadataEntry.Of(name, 1, author, new[] { (byte)author.Text[1] });
 
     private static IEnumerable<ChangeReply> Replies(IReadOnlyList<PendingChanges.Answer> answers) => answers.Select(answer => answer.Reply);

@@ -121,6 +121,37 @@ public sealed class DocumentBackupTests : ClusterTest
         Assert.Equal(["""{"new":1}"""], await ReadAllAsync(node, "documents"));
     }
 
+    [Fact]
+    public async Task A_restore_writes_duplicates_and_names_them_but_an_import_is_refused()
+    {
+        TakesLong();
+        const string Warning = "'a' in shop/b has the same value as 'b' in unique(/n)";
+        string[] indexes = ["unique(/n)", .. Enumerable.Range(1, 31).Select(number => $"(/n,lower(/m{number}))")];
+        var node = (await StartCompleteAsync(1, Small))[0];
+        await node.Client.CreateAtomicTypeAsync("shop", "document", Cancel);
+        await node.Client.AddIndexesAsync("shop", indexes, Cancel);
+        await EditAsync(node, "a", """{"put":{"n":1}}""");
+        await RunAsync(node, "backup", "create", BackupPath);
+        await RunAsync(node, "export", "shop", "--file", ExportPath);
+        await EditAsync(node, "a", """{"put":{"n":2}}""");
+        await EditAsync(node, "b", """{"put":{"n":1}}""");
+
+        var import = await GossipCli.RunAsync(node, ["import", ExportPath], Cancel);
+        await RunAsync(node, "import", ExportPath, "--type", "copy", "--create-types");
+        var ofKeys = await RunAsync(node, "backup", "restore-keys", BackupPath, "shop", "b", "a", "--yes");
+        await RunAsync(node, "backup", "create", BackupPath);
+        await node.KillAsync();
+        await node.RestartAsync(emptyDisk: true);
+        await node.WaitReadyAsync(Patience, Cancel);
+        var whole = await RunAsync(node, "backup", "restore", BackupPath);
+
+        Assert.NotEqual(ExitCode.Done, import.ExitCode);
+        Assert.Contains("would have the same value", import.Error, StringComparison.Ordinal);
+        Assert.All([ofKeys, whole], restore => Assert.Contains(Warning, restore.Error, StringComparison.Ordinal));
+        Assert.Equal(["""{"n":1}""", """{"n":1}"""], await ReadAllAsync(node, "shop"));
+        Assert.Equal(indexes, IndexWait.IndexesIn((await node.Client.GetAsync("/types/copy/props", Cancel)).GetProperty("props")));
+    }
+
     [Theory]
     [InlineData("[]", "must be an object")]
     [InlineData("""{"a":["\ud800"]}""", "valid Unicode")]

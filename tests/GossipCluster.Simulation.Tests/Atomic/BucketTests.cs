@@ -14,7 +14,8 @@ public sealed class BucketTests
     internal static readonly DecidingMutant[] OwnMutants =
     [
         DecidingMutant.NoRollBack, DecidingMutant.NoReceipts, DecidingMutant.LateAttemptRuns, DecidingMutant.ExportsAtOnce,
-        DecidingMutant.MovesForDeadNodes, DecidingMutant.OneAlias,
+        DecidingMutant.MovesForDeadNodes, DecidingMutant.OneAlias, DecidingMutant.DurableCounter, DecidingMutant.DurableValuesOnly,
+        DecidingMutant.UnbuiltIndex, DecidingMutant.ExpiredHolderStays,
     ];
 
     private const string Take = "LMOVE todo doing LEFT RIGHT";

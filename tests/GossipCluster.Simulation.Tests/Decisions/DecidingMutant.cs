@@ -137,6 +137,18 @@ public enum DecidingMutant
     /// <summary>A rename gives only the renamed key an alias.</summary>
     OneAlias,
 
+    /// <summary>A number follows the durable counter, and not the drafted one.</summary>
+    DurableCounter,
+
+    /// <summary>A unique value is compared only with the durable keys.</summary>
+    DurableValuesOnly,
+
+    /// <summary>A proposer trusts a unique index that it has not built.</summary>
+    UnbuiltIndex,
+
+    /// <summary>An expired document stays when another one gets its unique value.</summary>
+    ExpiredHolderStays,
+
     /// <summary>A voter is replaced by a new primary that has not reported its disk, and therefore cannot vote.</summary>
     VacantPlace,
 }
@@ -149,6 +161,10 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
         FindsReceipts = mutant != DecidingMutant.NoReceipts,
         FencesEarlierAttempts = mutant != DecidingMutant.LateAttemptRuns,
         SkipsMovesOfAbsentNodes = mutant != DecidingMutant.MovesForDeadNodes,
+        CountsInDrafts = mutant != DecidingMutant.DurableCounter,
+        FindsDraftedValues = mutant != DecidingMutant.DurableValuesOnly,
+        WaitsForIndex = mutant != DecidingMutant.UnbuiltIndex,
+        DeletesExpiredHolders = mutant != DecidingMutant.ExpiredHolderStays,
         SwapsNames = mutant != DecidingMutant.OneAlias,
         ExportsWaitForCut = mutant != DecidingMutant.ExportsAtOnce,
     };

@@ -90,8 +90,10 @@ public sealed record AtomicBatch : OnBucket
 
     internal override void Write(WireWriter writer) => Form.Write(writer, this);
 
-    /// <summary>The keys that the batch names, including counters.</summary>
-    internal IEnumerable<Key> KeysIn(Key bucket) => Steps.Select(step => step.Name)
+    /// <summary>The keys that the batch writes or deletes, including counters.</summary>
+    internal IEnumerable<Key> WrittenKeysIn(Key bucket) => Steps
+        .Where(step => step.Operation.Inner is not null || step.Numbering is not null)
+        .Select(step => step.Name)
         .Union(Steps.Select(step => step.Numbering?.Counter).OfType<string>(), StringComparer.Ordinal)
         .Select(name => bucket.AtomicSibling(Encoding.UTF8.GetBytes(name)));
 

@@ -35,6 +35,7 @@ internal static class BatchRunner
     /// <summary>Stops at the first error. The caller must then roll back.</summary>
     internal static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, AtomicBatch batch, RedisReply[]? replies)
     {
+        var unique = bucket.UniqueIndexes.Count > 0 ? await UniqueCheck.Begin(bucket, batch.WrittenKeysIn(bucket.Key)) : null;
         for (var i = 0; i < batch.Steps.Count; i++)
         {
             var step = batch.Steps[i];
@@ -49,7 +50,7 @@ internal static class BatchRunner
             if (replies is not null) replies[i] = new RedisReply.Whole(number);
         }
 
-        return null;
+        return unique is null ? null : await unique.End();
     }
 
     /// <summary>

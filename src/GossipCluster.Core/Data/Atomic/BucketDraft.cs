@@ -41,6 +41,9 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>Finds an index of the bucket's type by its name. It has only durable keys, and may be unbuilt. Null if it is unknown.</summary>
     public Func<string, ReplicaIndex?> IndexOf { get; init; } = _ => null;
 
+    /// <summary>The indexes that the changes of this request must obey. They may be unbuilt.</summary>
+    public IReadOnlyList<ReplicaIndex> UniqueIndexes { get; init; } = [];
+
     public Drafts Drafts => drafts;
 
     /// <summary>The key that stands for the bucket.</summary>
@@ -74,6 +77,9 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
 
     /// <summary>True if the request has done nothing, because memory is short.</summary>
     public bool LacksMemory { get; set; }
+
+    /// <summary>True if the request needs a unique index that is not built. It is then taken back.</summary>
+    public bool LacksIndex { get; set; }
 
     public int Random(int count)
     {
@@ -133,6 +139,13 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     {
         var tree = isDrafted ? drafts.TreeOf(key) : drafts.Durable.TreeOf(key);
         if (tree.IsEmpty) return ReadOnlyMemory<byte>.Empty;
+
+        if (tree.ByteCount <= slicer.SliceBytes)
+        {
+            var small = ValueReader.Read(tree, drafts.Table, Now) as DocumentValue;
+            await slicer.Visit(tree.ByteCount);
+            return small?.Json ?? default;
+        }
 
         var walk = new ValueWalk(tree, drafts.Table, KeyNotes.Of(tree, drafts.Table, Now));
         await walk.Run(slicer);

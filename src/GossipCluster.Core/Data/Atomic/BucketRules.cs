@@ -28,6 +28,15 @@ internal sealed record BucketRules
     /// <summary>The next number follows those that the same proposal gives.</summary>
     public bool CountsInDrafts { get; init; } = true;
 
+    /// <summary>A unique value is also compared with those that the same proposal gives.</summary>
+    public bool FindsDraftedValues { get; init; } = true;
+
+    /// <summary>No unique value is given while its index is unbuilt.</summary>
+    public bool WaitsForIndex { get; init; } = true;
+
+    /// <summary>An expired document is deleted before another one gets its unique value.</summary>
+    public bool DeletesExpiredHolders { get; init; } = true;
+
     /// <summary>The rules that a replica follows.</summary>
     public static BucketRules In(ReplicaOptions options) => options.Features.Find<BucketRules>() ?? Standard;
 }

@@ -35,6 +35,8 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
             // Whether a change is too large must not depend on the changes that travel with it.
             bucket.Work = 0;
             var refusal = change.Refusal ?? await Apply(change);
+            if (bucket.LacksIndex) break;
+
             mark.Add(change, refusal);
             work += bucket.Work;
             await bucket.Slicer.Visit((1 + change.Needs.Count) * Slicer.LookupBytes);
@@ -50,7 +52,7 @@ internal sealed class Upload(BucketDraft bucket, IReadOnlyList<DeviceChange> cha
         var drafts = bucket.Drafts;
         var start = drafts.Savepoint;
         var batch = new AtomicBatch(DataType.Document, change.Steps);
-        var keys = batch.KeysIn(bucket.Key).ToHashSet();
+        var keys = batch.WrittenKeysIn(bucket.Key).ToHashSet();
         var bytesBefore = keys.ToDictionary(key => key, drafts.BytesOf);
         var countBefore = keys.Count(drafts.HasValue);
 

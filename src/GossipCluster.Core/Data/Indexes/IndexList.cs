@@ -36,6 +36,9 @@ public sealed record IndexList(ImmutableArray<string> Names)
     /// <summary>Each query looks at all of them, so they are read once.</summary>
     internal IndexShape[] Shapes => field ??= [.. Names.Select(IndexShape.Of)];
 
+    /// <summary>True if a valid name is that of a unique index.</summary>
+    public static bool IsUnique(string name) => name.AsSpan().TrimStart().StartsWith("unique(", StringComparison.Ordinal);
+
     /// <summary>Why a data type cannot have these indexes, as the end of a sentence that begins with "indexes"; null if it can.</summary>
     public string? ConflictWith(DataType type)
     {

@@ -70,6 +70,10 @@ internal sealed class Drafts
         }
     }
 
+    /// <summary>Returns a workspace, which is released whenever the draft ends or is rolled back.</summary>
+    public T Workspace<T>()
+        where T : class, IWorkspace, new() => _writes.Workspace(static (_, _, _) => new T());
+
     /// <summary>The size of a key's items.</summary>
     public int BytesOf(Key key) => _changes.TreeOf(key).ByteCount;
 

@@ -11,6 +11,7 @@ namespace GossipCluster.Core.Data.Types;
 /// </remarks>
 public static class OperationWire
 {
+    internal const byte RestoreCode = 247;
     internal const byte ReplaceCode = 251;
     internal const byte ConditionalCode = 253;
     internal const byte TouchCode = 255;
@@ -57,7 +58,7 @@ public static class OperationWire
     {
         if (reader.Failed) return null;
         if (type == SeenCode && depth == 0) return ReadWithSeen(ref reader);
-        if (type == ReplaceCode && depth == 0) return Operation.Replace.Read(ref reader);
+        if (type is ReplaceCode or RestoreCode && depth == 0) return Operation.Replace.Read(ref reader, type);
         if (type == 0) return Operation.Delete.Instance;
         if (type == TouchCode) return Operation.Touch.Instance;
         if (!ItemPath.IsType(type) || depth > OperationLimits.DepthMax + 1)

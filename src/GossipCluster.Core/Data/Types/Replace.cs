@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -23,15 +24,22 @@ public abstract partial record Operation
         /// <summary>When the key expires, to the millisecond; null if it gets the time to live of a new key.</summary>
         public DateTimeOffset? ExpiresAt { get; init; }
 
+        /// <summary>True if unique indexes do not refuse it. A restore writes one key after another, and must lose none.</summary>
+        public bool AllowsDuplicates { get; init; }
+
+        /// <inheritdoc/>
+        public override Capability? Needs => AllowsDuplicates ? Capability.Searches : null;
+
         /// <inheritdoc/>
         public override bool Removes => true;
 
         internal override bool FitsFullKey => true;
 
-        internal override byte Code => OperationWire.ReplaceCode;
+        internal override byte Code => AllowsDuplicates ? OperationWire.RestoreCode : OperationWire.ReplaceCode;
 
-        internal static Replace? Read(ref WireReader reader) =>
-            OperationWire.ReadContent(ref reader) is { } content ? new(content) { ExpiresAt = Moment.Read(ref reader) } : null;
+        internal static Replace? Read(ref WireReader reader, byte code) => OperationWire.ReadContent(ref reader) is { } content
+            ? new(content) { ExpiresAt = Moment.Read(ref reader), AllowsDuplicates = code == OperationWire.RestoreCode }
+            : null;
 
         /// <summary>The context of the write, with an expiry that does not depend on the old key.</summary>
         internal WriteContext WithExpiry(in WriteContext context)

@@ -20,19 +20,22 @@ internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room, IndexB
 
     public async Sliced<DraftResult> Run(HostedReplica hosted, Drafts drafts, WriteCommand write, WriteContext context, Slicer slicer)
     {
+        var start = drafts.Savepoint;
         var needsFull = room.NeedsFull(hosted);
         var bucket = new BucketDraft(drafts, write.Key, context, FreeBytes, slicer)
         {
             Room = new DraftRoom(ForKey: !needsFull && !shard.Memory.IsFull, ForIndex: !shard.Memory.IsExhausted),
             RetryWindow = shard.View.RetryWindow,
             Reaches = shard.Reaches,
+            UniqueIndexes = UniqueIndexesFor(hosted, write),
             IndexOf = name => indexes.Find(hosted, new IndexDefinition(write.Key.Type, hosted.Address.N, name)),
         };
         var result = write.Operation is OnBucket operation ? await RunOnBucket(bucket, operation) : await RunOnKey(bucket, write);
         if (write.Type == DataType.Map) await WaitingMoves.Serve(bucket);
+        if (bucket.LacksIndex) await drafts.RollBack(start, slicer);
 
-        // If only this node lacks memory, the next one can propose the request.
-        return bucket.LacksMemory && !needsFull ? new DraftResult { Refusal = RefusalReason.NotSynced } : result;
+        // If only this node lacks memory or an index, the next one can propose the request.
+        return bucket.LacksIndex || (bucket.LacksMemory && !needsFull) ? new DraftResult { Refusal = RefusalReason.NotSynced } : result;
     }
 
     private static async Sliced<DraftResult> RunOnBucket(BucketDraft bucket, OnBucket operation)
@@ -44,7 +47,29 @@ internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room, IndexB
 
     private static async Sliced<DraftResult> RunOnKey(BucketDraft bucket, WriteCommand write)
     {
+        var start = bucket.Drafts.Savepoint;
+        var unique = bucket.UniqueIndexes.Count > 0 ? await UniqueCheck.Begin(bucket, [write.Key]) : null;
         var staged = await bucket.Run(write.Type, write.Key, write.Operation, bucket.Context);
+        if (unique is not null && staged.Delta is not null && await unique.End() is { } duplicate)
+        {
+            await bucket.RollBack(start);
+            staged = bucket.ResultSince(start, result: null, duplicate);
+        }
+
         return await DraftResult.Of(bucket.Drafts, write, staged, bucket.Now, bucket.Slicer);
     }
+
+    private ReplicaIndex[] UniqueIndexesFor(HostedReplica hosted, WriteCommand write)
+    {
+        var isExempt = write.Operation.WithoutConditions()
+            is null or Operation.Delete or { IsRead: true } or Operation.Replace { AllowsDuplicates: true };
+        return isExempt || !shard.View.HasUniqueIndex(write.Key) ? [] : UniqueIndexesOf(hosted, write.Key.Type);
+    }
+
+    private ReplicaIndex[] UniqueIndexesOf(HostedReplica hosted, string type) =>
+    [
+        .. from index in shard.View.Indexes
+           where index.Type == type && index.N == hosted.Address.N && IndexList.IsUnique(index.Name)
+           select indexes.Find(hosted, index)!,
+    ];
 }

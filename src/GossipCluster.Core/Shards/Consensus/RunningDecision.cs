@@ -286,6 +286,8 @@ internal sealed class RunningDecision(
             RefusalReason.NotAPrimary => $"{RefusalSentences.NoEarlierVoters(Command.Quorum.N)}. Run gossip doctor",
             _ when UnreachablePast() is { } away =>
                 $"{string.Join(", ", away)} cannot be reached, and may have writes from an earlier ring. Start or remove them",
+            _ when Shard.View.HasUniqueIndex(Key) =>
+                "they are still building a unique index, have no memory for it, or must first get the data of others. Run gossip doctor",
             _ => "too few can vote yet. A new primary or an empty disk must first get the data of the others. Run gossip doctor",
         };
         var where = Homes.PlaceOf(Shard.View, acceptors.Nodes);

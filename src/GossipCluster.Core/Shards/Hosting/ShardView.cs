@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
@@ -69,6 +70,19 @@ public abstract record ShardView(NodeName Self, Ring Ring)
 
     /// <summary>True if a peer reported this capability. One that has not reported yet counts as the previous release.</summary>
     public abstract bool Can(NodeName peer, Capability capability);
+
+    /// <summary>True if the bucket type of a key has a unique index.</summary>
+    public bool HasUniqueIndex(Key key)
+    {
+        if (!key.IsAtomic) return false;
+
+        foreach (var index in Indexes)
+        {
+            if (IndexList.IsUnique(index.Name) && index.Type == key.Type) return true;
+        }
+
+        return false;
+    }
 
     /// <summary>True if a member has reported that it lacks a capability. A node that has not reported is taken for a new one.</summary>
     public bool HasMemberWithout(Capability capability)

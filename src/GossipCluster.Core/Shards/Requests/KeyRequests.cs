@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -202,6 +203,11 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         var invalid = OperationValidator.Check(command.Type, command.Operation, shard.Options.Replica.Limits);
         if (invalid is not null) return new WriteReply.Refused(invalid);
         if (command.Operation.Needs is { } needed && shard.View.HasMemberWithout(needed)) return NeedsUpgrade(command.Type);
+
+        // An older node that has joined after the declaration would propose the write without checking it.
+        var isChecked = command.Operation.AddsData && shard.View.HasUniqueIndex(command.Key);
+        if (isChecked && shard.View.HasMemberWithout(Capability.Searches)) return NeedsUpgrade(command.Type);
+
         foreach (var admission in parts.Admissions)
         {
             if (admission.Refuse(command) is { } refusal) return refusal;

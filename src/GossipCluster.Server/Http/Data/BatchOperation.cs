@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Node.Http.Data;
 
@@ -24,6 +25,9 @@ internal struct BatchOperation
 
     /// <summary>True for <c>"if_none_match":"*"</c>: the write fails if the key exists.</summary>
     public bool OnlyCreates { get; private set; }
+
+    /// <summary>True if a replacement need not obey unique indexes.</summary>
+    public bool AllowsDuplicates { get; private set; }
 
     public string? Context { get; private set; }
 
@@ -63,6 +67,9 @@ internal struct BatchOperation
         return start..(int)reader.BytesConsumed;
     }
 
+    public readonly Operation.Replace ReplacementBy(Operation content) =>
+        new(content) { ExpiresAt = Expires, AllowsDuplicates = AllowsDuplicates };
+
     private bool TryReadMember(ref Utf8JsonReader reader)
     {
         var name = reader.ValueIsEscaped ? Encoding.UTF8.GetBytes(reader.GetString()!) : reader.ValueSpan;
@@ -75,6 +82,7 @@ internal struct BatchOperation
         else if (name.SequenceEqual("delete"u8)) Delete = reader.GetBoolean();
         else if (name.SequenceEqual("replace"u8)) Replace = reader.GetBoolean();
         else if (name.SequenceEqual("if_none_match"u8) && reader.ValueTextEquals("*"u8)) OnlyCreates = true;
+        else if (name.SequenceEqual("allow_duplicates"u8)) AllowsDuplicates = reader.GetBoolean();
         else if (name.SequenceEqual("context"u8)) Context = reader.GetString();
         else if (name.SequenceEqual("idempotency_key"u8)) IdempotencyKey = reader.GetString();
         else if (name.SequenceEqual("ttl"u8)) Ttl = isNull ? null : reader.GetInt32();

@@ -30,6 +30,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
     private static readonly Refusal Expired = Refusal.BadBatchEntry("The time in expires has passed.");
     private static readonly Refusal BadReplacement = Refusal.BadBatchEntry("\"replace\":true needs an op, and takes no context.");
     private static readonly Refusal BadCondition = Refusal.BadBatchEntry("In a batch, if_none_match needs \"replace\":true.");
+    private static readonly Refusal BadExemption = Refusal.BadBatchEntry("allow_duplicates needs \"replace\":true.");
     private static readonly Conditions IfMissing = new(IfMatch: null, IfNoneMatch: [ValueTag.Any]);
 
     private readonly Dictionary<(string Type, string Bucket), Target> _targets = [];
@@ -101,6 +102,14 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         return count;
     }
 
+    private static Refusal? RefuseReplacement(in BatchOperation given, string? context) => given switch
+    {
+        { Replace: true } => given.Op is null || context is not null ? BadReplacement : null,
+        { OnlyCreates: true } => BadCondition,
+        { AllowsDuplicates: true } => BadExemption,
+        _ => null,
+    };
+
     private Refusal TooMany() => new(413, "too-many-operations", $"The batch has more than {gateway.Options.BatchOperationsMax} operations. Split it into several requests.");
 
     private BatchEntry ParseEntry(ReadOnlyMemory<byte> json)
@@ -127,9 +136,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             context = inner ?? context;
         }
 
-        if (given.Replace && (given.Op is null || context is not null)) return new BatchEntry(BadReplacement);
-        if (given.OnlyCreates && !given.Replace) return new BatchEntry(BadCondition);
-        if (given.Replace) operation = new Operation.Replace(operation) { ExpiresAt = given.Expires };
+        if (RefuseReplacement(given, context) is { } badReplacement) return new BatchEntry(badReplacement);
+        if (given.Replace) operation = given.ReplacementBy(operation);
 
         var badContext = gateway.Decode(key, context, out var clock, out var seen);
         if (badContext is not null && (given.Op is null || StoreGateway.UsesContext(type.DataType))) return new BatchEntry(badContext);

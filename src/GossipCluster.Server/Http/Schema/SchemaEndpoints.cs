@@ -14,7 +14,8 @@ using GossipCluster.Node.Security;
 namespace GossipCluster.Node.Http.Schema;
 
 /// <summary>Shows and changes bucket types and bucket properties.</summary>
-internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditLog audit)
+internal sealed class SchemaEndpoints(
+    IStore store, RequestBodies bodies, AuditLog audit, UniqueDeclarations declarations, DuplicateEndpoints duplicates)
 {
     private const int BodyBytesMax = 64 << 10;
 
@@ -30,6 +31,7 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         types.MapRead(bucket, GetProperties);
         types.MapPut(bucket, (Delegate)PutPropertiesAsync).WithExamples(("wait for all replicas", """{"props":{"w":"all"}}"""));
         types.MapDelete(bucket, (Delegate)DeletePropertiesAsync);
+        duplicates.Map(types);
     }
 
     /// <summary>List the bucket types</summary>
@@ -60,7 +62,7 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
 
         // Another request may create the type at this moment, with other indexes.
         var change = new TypeChange(type) { AddedIndexes = type.Properties.Indexes.Names };
-        return End(http, await Schema.ChangeTypeAsync(change, http.RequestAborted), StatusCodes.Status201Created);
+        return await ChangeTypeAsync(http, change, StatusCodes.Status201Created);
     }
 
     /// <summary>Read the properties of a bucket type or a bucket</summary>
@@ -68,7 +70,11 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
     internal IResult GetProperties(HttpContext http)
     {
         var path = RequestPath.Of(http);
-        return Schema.Find(path.Type) is { } type ? Answer.Json(new JsonObject { ["props"] = Describe(Schema, type, path.Bucket) }) : Refusal.UnknownType(path.Type);
+        if (Schema.Find(path.Type) is not { } type) return Refusal.UnknownType(path.Type);
+
+        var answer = new JsonObject { ["props"] = Describe(Schema, type, path.Bucket) };
+        if (type.UnconfirmedIndexes.Names is [_, ..] unconfirmed) answer["unconfirmed_indexes"] = new JsonArray([.. unconfirmed]);
+        return Answer.Json(answer);
     }
 
     /// <summary>The properties of a bucket type or, if <paramref name="bucket"/> is not empty, of a bucket.</summary>
@@ -139,8 +145,10 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
         var bucket = path.Bucket.Length > 0 ? path.Bucket : null;
         var old = bucket is null ? type.Properties : Schema.PropertiesOf(type, bucket);
         if (PropertiesReader.Read(body.Bytes, type, old, bucket, out var change) is { } reasons) return Refuse(http, reasons);
-        var reply = bucket is null ? await Schema.ChangeTypeAsync(change, http.RequestAborted)
-            : Schema.Find(type.Name) is null && await Schema.PutTypeAsync(type, http.RequestAborted) is { Refusal: not null } none ? none
+        if (bucket is null) return await ChangeTypeAsync(http, change, StatusCodes.Status204NoContent);
+
+        var reply = Schema.Find(type.Name) is null && await Schema.PutTypeAsync(type, http.RequestAborted) is { Refusal: not null } none
+            ? none
             : await Schema.PutBucketAsync(path.Type, bucket, change.Type.Properties, http.RequestAborted);
         return End(http, reply, StatusCodes.Status204NoContent);
     }
@@ -164,6 +172,23 @@ internal sealed class SchemaEndpoints(IStore store, RequestBodies bodies, AuditL
     {
         var body = await bodies.ReadAsync(http, BodyBytesMax);
         return http.Request.HasJsonContentType() ? body : body.Refuse(new Refusal(415, "content-type-not-supported", "The Content-Type of properties must be application/json."));
+    }
+
+    /// <summary>A change that names a unique index succeeds only when that index is confirmed.</summary>
+    private async Task<IResult> ChangeTypeAsync(HttpContext http, TypeChange change, int status)
+    {
+        var reply = await Schema.ChangeTypeAsync(change, http.RequestAborted);
+        var result = End(http, reply, status);
+        if (reply.Refusal is not null) return result;
+
+        var named = change.AddedIndexes.AddRange(change.SetsIndexes ? change.Type.Properties.Indexes.Names : []);
+        return await declarations.ConfirmAsync(change.Type.Name, named, http.RequestAborted) switch
+        {
+            null => result,
+            { HasDuplicates: true } failed => new Refusal(409, "index-has-duplicates", failed.Sentence),
+            { IsRunning: true } running => Refusal.Again("index-building", running.Sentence),
+            var failed => Refusal.Again("index-unconfirmed", failed.Sentence),
+        };
     }
 
     private IResult End(HttpContext http, SchemaReply reply, int status)

@@ -185,7 +185,11 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
     [InlineData("indexed", """["customer"]""", "JSON pointers")]
     [InlineData("indexed", """["/a~"]""", "JSON pointers")]
     [InlineData("indexed", """["/a","/a"]""", "twice")]
-    [InlineData("indexed", """["/1","/2","/3","/4","/5","/6","/7","/8","/9"]""", "at most 8")]
+    [InlineData("indexed", """
+        ["/1","/2","/3","/4","/5","/6","/7","/8","/9","/10","/11","/12","/13","/14","/15","/16","/17",
+         "/18","/19","/20","/21","/22","/23","/24","/25","/26","/27","/28","/29","/30","/31","/32","/33"]
+        """, "at most 32")]
+    [InlineData("indexed", """["unique(/a)"]""", "only in an atomic type")]
     [InlineData("indexed/buckets/b", """["/a"]""", "belongs to the bucket type")]
     [InlineData("maps", """["/a"]""", "only in the data type document")]
     public async Task Bad_indexes_are_refused_and_change_nothing(string place, string indexes, string cause)

@@ -33,13 +33,14 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/types/{type}/buckets/{bucket}/devices DELETE", "/types/{type}/buckets/{bucket}/devices GET",
                 "/types/{type}/buckets/{bucket}/documents/{key} DELETE", "/types/{type}/buckets/{bucket}/documents/{key} GET",
                 "/types/{type}/buckets/{bucket}/documents/{key} PATCH", "/types/{type}/buckets/{bucket}/documents/{key} PUT",
+                "/types/{type}/buckets/{bucket}/duplicates GET",
                 "/types/{type}/buckets/{bucket}/keys GET", "/types/{type}/buckets/{bucket}/keys/{key} DELETE", "/types/{type}/buckets/{bucket}/keys/{key} GET",
                 "/types/{type}/buckets/{bucket}/keys/{key}/replicas GET", "/types/{type}/buckets/{bucket}/keys/{key}/watch GET",
                 "/types/{type}/buckets/{bucket}/props DELETE", "/types/{type}/buckets/{bucket}/props GET", "/types/{type}/buckets/{bucket}/props PUT",
                 "/types/{type}/buckets/{bucket}/query GET", "/types/{type}/buckets/{bucket}/restores POST",
                 "/types/{type}/buckets/{bucket}/snapshot GET", "/types/{type}/buckets/{bucket}/sync POST",
                 "/types/{type}/buckets/{bucket}/watch GET",
-                "/types/{type}/props GET", "/types/{type}/props PUT", "/types/{type}/watch GET",
+                "/types/{type}/duplicates GET", "/types/{type}/props GET", "/types/{type}/props PUT", "/types/{type}/watch GET",
             ],
             paths.EnumerateObject().SelectMany(path => path.Value.EnumerateObject().Select(operation => $"{path.Name} {operation.Name.ToUpperInvariant()}")).Order(StringComparer.Ordinal));
         foreach (var operation in paths.EnumerateObject().SelectMany(path => path.Value.EnumerateObject().Select(operation => operation.Value)))
