@@ -27,6 +27,7 @@
     - href: develop/dotnet-documents.md
     - href: develop/dotnet-classes.md
     - href: develop/dotnet-transactions.md
+    - href: develop/unique.md
     - href: develop/offline.md
     - href: develop/change-feed.md
     - href: develop/subscriptions.md
