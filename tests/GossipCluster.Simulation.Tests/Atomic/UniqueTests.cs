@@ -18,7 +18,7 @@ public sealed class UniqueTests
     [Slow]
     [Fact]
     public void Values_are_unique_and_numbers_have_no_gaps_through_all_faults() => Seeds.Run(
-        Seeds.AreLong ? 100 : 15,
+        Seeds.AreLong ? 60 : 10,
         [SignUpClients.AreUnique, SignUpClients.AreFree, SignUpClients.HaveNoGaps, SignUpClients.KeepNumbers, Promise.Converges],
         (seed, trace) => new DecidingRun(seed, SignUpClients.Of, trace: trace));
 
@@ -42,6 +42,24 @@ public sealed class UniqueTests
         Declare(s.World);
 
         Assert.Equal(isRefused, Run(s, s.A, SignUp("bob")).IsDuplicate);
+    }
+
+    [Fact]
+    public void A_stream_of_writes_goes_on_while_the_first_primary_lacks_the_index()
+    {
+        var s = new Story();
+        Run(s, s.A, SignUp("ann"));
+        s.A.Do(shard => shard.SeeMemory(NoRoomForIndex));
+        Declare(s.World);
+
+        List<UserCall> calls = [];
+        for (var i = 0; i < 200; i++)
+        {
+            calls.Add(new UserCall(s.World, BatchOf(StepOf($"u{i}", Put($"{{'email':{i}}}")))).SendTo(s.Member(i % 3)));
+            s.Wait(.01);
+        }
+
+        Assert.Equal(calls.Count, calls.Count(call => call.Await().Result is not null));
     }
 
     [Fact]

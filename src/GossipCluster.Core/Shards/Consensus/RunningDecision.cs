@@ -281,6 +281,7 @@ internal sealed class RunningDecision(
         {
             _ when !acceptors.HasMajority => $"only {acceptors.Reachable.Count()} can be reached",
             _ when Shard.IsProvisional => "this node has never reached its other seeds",
+            RefusalReason.Busy when Shard.View.HasUniqueIndex(Key) => "they are too slow or busy, or have not built a unique index yet",
             RefusalReason.Busy => "they are too slow, or busy with other decisions such as long scripts",
             RefusalReason.StorageUnavailable => "a disk accepts no writes",
             RefusalReason.NotAPrimary => $"{RefusalSentences.NoEarlierVoters(Command.Quorum.N)}. Run gossip doctor",
