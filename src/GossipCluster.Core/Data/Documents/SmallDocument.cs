@@ -74,21 +74,27 @@ internal readonly struct SmallDocument(WireWriter json, ReplicaTable table, KeyN
         if (count < 0) return false;
 
         SortByName(members[..count], below);
+        WriteMembers(members[..count], below);
+        return true;
+    }
+
+    /// <summary>A method with both a loop and <c>stackalloc</c> would be compiled only once, without a profile.</summary>
+    private void WriteMembers(ReadOnlySpan<Member> members, ReadOnlySpan<ItemView> items)
+    {
         json.WriteByte((byte)'{');
         var start = json.Length;
-        foreach (ref readonly var member in members[..count])
+        foreach (ref readonly var member in members)
         {
             var before = json.Length;
             if (before > start) json.WriteByte((byte)',');
-            DocumentText.WriteName(json, member.NameIn(below));
+            DocumentText.WriteName(json, member.NameIn(items));
 
             var endOfName = json.Length;
-            WriteValue(below[member.First..member.End], member.Place);
+            WriteValue(items[member.First..member.End], member.Place);
             if (json.Length == endOfName) json.Truncate(before);
         }
 
         json.WriteByte((byte)'}');
-        return true;
     }
 
     /// <summary>Writes nothing if the member does not exist.</summary>

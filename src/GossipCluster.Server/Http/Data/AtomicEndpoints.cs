@@ -1,4 +1,5 @@
 using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Atomic;
@@ -18,6 +19,8 @@ namespace GossipCluster.Node.Http.Data;
 /// <summary>Changes or reads several keys of an atomic bucket at one moment.</summary>
 internal sealed class AtomicEndpoints(StoreGateway gateway)
 {
+    public const string BatchRoute = $"{Bucket}/batch";
+
     private const string Bucket = "/types/{type}/buckets/{bucket}";
 
     private const string Example = """
@@ -28,7 +31,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
 
     public void Map(IEndpointRouteBuilder data)
     {
-        data.MapPost($"{Bucket}/batch", (Delegate)RunAsync)
+        data.MapPost(BatchRoute, (Delegate)RunAsync)
             .WithQuery("returnbody", "timeout")
             .Needs(Access.Read, Access.Read)
             .WithExamples(("sell from a stock", Example));
@@ -71,7 +74,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
             Deciding = Deciding.Always,
             Source = new HttpSource(http),
         };
-        var reply = await gateway.Store.WriteAsync(command);
+        var reply = await new OnLoop<WriteReply>(gateway.Store.WriteAsync(command), gateway.Options.AnswersOnLoop);
         return reply is WriteReply.Written { Result: BatchResult results }
             ? await ShowAsync(http, results, parameters)
             : Refusal.Of(reply, command)!;
@@ -132,6 +135,8 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
     private static async Task<IResult> ShowAsync(HttpContext http, BatchResult results, RequestParameters parameters)
     {
         var bytes = results.Size;
+        if (bytes > DatatypeEndpoints.SmallBytesMax) await Task.Yield();
+
         using var reserved =
             bytes > ReplyMemory.SmallBytes ? await ReplyMemory.OfProcess.ReserveAsync(bytes, parameters.Timeout, http.Abort) : null;
         var json = new JsonBuffer();

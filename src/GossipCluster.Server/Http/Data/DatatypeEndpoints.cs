@@ -72,9 +72,11 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
             AwaitRepair = parameters.AwaitRepair,
             Source = new HttpSource(http),
         };
-        var reply = decides
-            ? await gateway.DecideAsync(read, place.Type)
-            : await new OnLoop<ReadReply>(gateway.Store.ReadAsync(read), gateway.Options.AnswersOnLoop && part is null);
+        var onLoop = gateway.Options.AnswersOnLoop && part is null;
+        var decision = decides ? StoreGateway.DecisionOf(read, place.Type) : null;
+        var reply = decision is not null
+            ? StoreGateway.ReadReplyOf(await new OnLoop<WriteReply>(gateway.Store.WriteAsync(decision), onLoop))
+            : await new OnLoop<ReadReply>(gateway.Store.ReadAsync(read), onLoop);
         var token = reply switch
         {
             ReadReply.Found found => gateway.Encode(key, quorum.N, found.Clock, found.Value),

@@ -7,14 +7,14 @@ using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace GossipCluster.Node.Http.Data;
 
-/// <summary>Passes reads and small writes of one key straight to their endpoint, ahead of routing (decision 0041).</summary>
+/// <summary>Passes reads of one key, small writes and small atomic batches straight to their endpoint (decision 0041).</summary>
 /// <remarks>
 /// It takes only requests that the rest of the pipeline would pass on unchanged. It refuses nothing: every other request goes through the
 /// pipeline. Kestrel still parses them, which takes only a small part of a request's time.
 /// </remarks>
 internal sealed class ShortcutMiddleware(
-    RequestDelegate next, DatatypeEndpoints data, DocumentEndpoints documents, IStore store, AccessTokens tokens, ClientLimits limits,
-    FaultHandler faults)
+    RequestDelegate next, DatatypeEndpoints data, DocumentEndpoints documents, AtomicEndpoints atomic, IStore store, AccessTokens tokens,
+    ClientLimits limits, FaultHandler faults)
 {
     private static readonly RouteEndpoint DatumEndpoint = EndpointOf(DatatypeEndpoints.Route);
     private static readonly RouteEndpoint DocumentEndpoint = EndpointOf(DocumentEndpoints.Route);
@@ -26,6 +26,7 @@ internal sealed class ShortcutMiddleware(
         new(HttpMethods.Get, RequestPath.Document, DocumentEndpoint, documents.GetAsync),
         new(HttpMethods.Put, RequestPath.Document, DocumentEndpoint, documents.PutAsync),
         new(HttpMethods.Patch, RequestPath.Document, DocumentEndpoint, documents.PatchAsync),
+        new(HttpMethods.Post, RequestPath.AtomicBatch, EndpointOf(AtomicEndpoints.BatchRoute), atomic.RunAsync) { MayOnlyRead = true },
     ];
 
     public Task InvokeAsync(HttpContext http)
@@ -34,8 +35,13 @@ internal sealed class ShortcutMiddleware(
         var isRead = request.Method == HttpMethods.Get;
         var isPlain = (isRead || request.ContentLength <= DatatypeEndpoints.SmallBytesMax) && request.Headers.ContentEncoding.Count == 0;
         if (!isPlain || ShortcutOf(request) is not { } shortcut || !store.Status.IsReady) return PassOn(http);
+        if (shortcut.MayOnlyRead && Conditions.AreIn(request)) return PassOn(http);
+
         var path = RequestPath.Of(http);
-        if (TokenAuthentication.CallerOf(request, tokens) is not { } caller || !caller.May(isRead ? Access.Read : Access.Write, path.Type, path.Bucket)) return PassOn(http);
+        var access = isRead || shortcut.MayOnlyRead ? Access.Read : Access.Write;
+        var caller = TokenAuthentication.CallerOf(request, tokens);
+        if (caller is null || !caller.May(access, path.Type, path.Bucket)) return PassOn(http);
+
         http.User = caller;
         return limits.TryEnter(http, RequestKind.Short) is { } place ? ServeAsync(http, shortcut, place) : PassOn(http);
     }
@@ -78,7 +84,11 @@ internal sealed class ShortcutMiddleware(
         }
     }
 
-    private sealed record Shortcut(string Method, string Path, RouteEndpoint Endpoint, Func<HttpContext, Task<IResult>> Handler);
+    private sealed record Shortcut(string Method, string Path, RouteEndpoint Endpoint, Func<HttpContext, Task<IResult>> Handler)
+    {
+        /// <summary>True for a POST whose endpoint checks whether it writes. It takes no conditions in headers.</summary>
+        public bool MayOnlyRead { get; init; }
+    }
 
     private sealed record RouteName(string Route) : Microsoft.AspNetCore.Http.Metadata.IRouteDiagnosticsMetadata;
 }

@@ -39,10 +39,14 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
     }
 
     /// <summary>Runs a read as a decision that changes nothing.</summary>
-    public async ValueTask<ReadReply> DecideAsync(ReadCommand read, BucketType type)
+    public async ValueTask<ReadReply> DecideAsync(ReadCommand read, BucketType type) =>
+        ReadReplyOf(await store.WriteAsync(DecisionOf(read, type)));
+
+    /// <summary>The first half of <see cref="DecideAsync"/>, for a caller that continues on the event loop.</summary>
+    public static WriteCommand DecisionOf(ReadCommand read, BucketType type)
     {
         _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, QuorumProperties.Standard, [], out var quorum);
-        var command = new WriteCommand(read.Key, type.DataType, new Operation.Conditional(Inner: null), quorum)
+        return new WriteCommand(read.Key, type.DataType, new Operation.Conditional(Inner: null), quorum)
         {
             Timeout = read.Timeout,
             Observed = read.AtLeast,
@@ -51,17 +55,19 @@ internal sealed class StoreGateway(IStore store, HttpOptions options, RequestBod
             Deciding = Deciding.Always,
             Source = read.Source,
         };
-        return await store.WriteAsync(command) switch
-        {
-            WriteReply.Written { Value: { } value } done => new ReadReply.Found(value, done.Clock) { ExpiresAt = done.ExpiresAt },
-            WriteReply.Written done => new ReadReply.NotFound(done.Clock),
-            WriteReply.Refused { Error.Problem: OperationProblem.NotPresent } => new ReadReply.NotFound(DotSet.Empty),
-            WriteReply.Refused refused => new ReadReply.Unsatisfied(refused.Error.Sentence),
-            WriteReply.Unsatisfied unsatisfied => new ReadReply.Unsatisfied(unsatisfied.Sentence),
-            WriteReply.Unavailable unavailable => new ReadReply.Unavailable(unavailable.Sentence, unavailable.RetryAfter),
-            var other => throw new UnreachableException(other.GetType().Name),
-        };
     }
+
+    /// <summary>The second half.</summary>
+    public static ReadReply ReadReplyOf(WriteReply decided) => decided switch
+    {
+        WriteReply.Written { Value: { } value } done => new ReadReply.Found(value, done.Clock) { ExpiresAt = done.ExpiresAt },
+        WriteReply.Written done => new ReadReply.NotFound(done.Clock),
+        WriteReply.Refused { Error.Problem: OperationProblem.NotPresent } => new ReadReply.NotFound(DotSet.Empty),
+        WriteReply.Refused refused => new ReadReply.Unsatisfied(refused.Error.Sentence),
+        WriteReply.Unsatisfied unsatisfied => new ReadReply.Unsatisfied(unsatisfied.Sentence),
+        WriteReply.Unavailable unavailable => new ReadReply.Unavailable(unavailable.Sentence, unavailable.RetryAfter),
+        var other => throw new UnreachableException(other.GetType().Name),
+    };
 
     /// <summary>Creates the key that the path names.</summary>
     public static Refusal? KeyOf(BucketType type, RequestPath path, string name, out Key key) =>

@@ -16,6 +16,9 @@ internal sealed class RequestPath
     /// <summary>The same for a document as bare JSON.</summary>
     public const string Document = "/types/-/buckets/-/documents/-";
 
+    /// <summary>The same for a batch in an atomic bucket.</summary>
+    public const string AtomicBatch = "/types/-/buckets/-/batch";
+
     private const string Unknown = "/-";
 
     /// <summary>The bucket type; empty if the path has none.</summary>
@@ -99,7 +102,7 @@ internal sealed class RequestPath
         (6, "buckets", "keys") => "/types/-/buckets/-/keys/-",
         (5, "buckets", "query") => "/types/-/buckets/-/query",
         (5, "buckets", "duplicates") => "/types/-/buckets/-/duplicates",
-        (5, "buckets", "batch") => "/types/-/buckets/-/batch",
+        (5, "buckets", "batch") => AtomicBatch,
         (5, "buckets", "snapshot") => "/types/-/buckets/-/snapshot",
         (5, "buckets", "sync") => "/types/-/buckets/-/sync",
         (5, "buckets", "devices") => "/types/-/buckets/-/devices",
