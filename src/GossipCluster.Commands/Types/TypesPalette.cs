@@ -16,7 +16,8 @@ public static class TypesPalette
         "PROPERTY=VALUE",
         "Properties, such as n_val=5 w=quorum pr=1 priority=9 atomic=true. n_val and atomic cannot be changed later. "
         + "With ttl=1800, new keys expire after 1,800 seconds; with ttl=0, a key expires only if a write gives it a ttl. "
-        + "With indexes=/customer,/total, queries can find documents by these members.")
+        + "With indexes=/customer,/total, queries can find documents by these members. "
+        + "Put other kinds of indexes in quotes: 'indexes=(/state,/created),lower(/email)'.")
     { IsRepeated = true };
 
     private static readonly CommandArgument Changes = new(
@@ -63,7 +64,8 @@ public static class TypesPalette
         if (props.TryGetProperty("atomic", out _)) yield return "atomic";
         if (props.TryGetProperty("decide", out var decide)) yield return $"decide={decide}";
         if (props.TryGetProperty("multi", out var multi)) yield return $"multi={multi}";
-        if (props.TryGetProperty("indexes", out var indexes)) yield return $"indexes={string.Join(',', indexes.EnumerateArray())}";
+        if (props.TryGetProperty("indexes", out var indexes))
+            yield return $"indexes={IndexNames.Join([.. indexes.EnumerateArray().Select(index => index.GetString()!)])}";
     }
 
     private static Task<int> CreateAsync(CommandRun run, CancellationToken cancel)
@@ -112,6 +114,12 @@ public static class TypesPalette
             if (at <= 0) throw new CommandException($"'{text}' is not a property. Write PROPERTY=VALUE, for example w=quorum.", ExitCode.Usage);
             var value = text[(at + 1)..];
             var name = text[..at];
+            if (name is "add_indexes" or "remove_indexes" && props[name] is JsonArray earlier)
+            {
+                foreach (var index in IndexesOf(value)) earlier.Add(index!.DeepClone());
+                continue;
+            }
+
             props[name] = name is "indexes" or "add_indexes" or "remove_indexes" ? IndexesOf(value) : ValueOf(value);
         }
 
@@ -128,8 +136,8 @@ public static class TypesPalette
     {
         if (text == "none") return [];
 
-        var indexes = text.Split(',', StringSplitOptions.TrimEntries);
-        if (Array.TrueForAll(indexes, index => index.Length > 0)) return [.. indexes.Select(index => (JsonNode?)index)];
+        var indexes = IndexNames.Split(text);
+        if (indexes.TrueForAll(index => index.Length > 0)) return [.. indexes.Select(index => (JsonNode?)index)];
         throw new CommandException("An index is empty. Put '$key' in single quotes. To drop all indexes: indexes=none", ExitCode.Usage);
     }
 }

@@ -43,7 +43,35 @@ public sealed class DocumentCommandTests(OperatedCluster cluster)
         await RunAsync("query numbers b /n", ExitCode.Failed);
     }
 
+    [Fact]
+    public async Task A_query_shows_the_command_for_its_missing_index_and_then_finds_counts_and_adds()
+    {
+        const string open = """query tickets b --where {"/state":"open"}""";
+        await RunAsync("types create tickets document indexes=(/owner,desc(/hours)),lower(/owner)");
+        await RunAsync("""put tickets b t1 {"state":"open","hours":0.10}""");
+        await RunAsync("""put tickets b t2 {"state":"open","hours":0.2}""");
+        await RunAsync("""put tickets b t3 {"state":"done","hours":4}""");
+
+        var refusal = await RunAsync($"{open} --order desc(/hours)", ExitCode.Failed);
+        Assert.Contains("gossip types set tickets 'add_indexes=(/state,/hours)'", refusal, StringComparison.Ordinal);
+        await RunAsync("types set tickets add_indexes=(/state,/hours) add_indexes=/hours remove_indexes=(/owner,desc(/hours))");
+
+        Assert.Equal("t2\nt1", await RunAsync($"{open} --order desc(/hours) --keys-only"));
+        Assert.Equal("t3", await RunAsync("query tickets b (/state,/hours) --eq done --keys-only"));
+        Assert.Equal("2", await RunAsync($"{open} --count"));
+        Assert.Equal("1", await RunAsync("query tickets b /hours --from 1 --count"));
+        Assert.Equal("count = 2\nsum = 0.30", await RunAsync($"{open} --count --sum /hours"));
+        Assert.Equal("3", await RunAsync($$"""{{open}} --scope {"$key":"t1"} --sum /cost --defaults {"/cost":3}"""));
+        Assert.StartsWith(
+            """{"sum":0.30,"stats":{"index":"(/state,/hours)","entries":""",
+            await RunAsync($"{open} --sum /hours --stats --output json"),
+            StringComparison.Ordinal);
+    }
+
     [Theory]
+    [InlineData("query documents b", "Give an INDEX")]
+    [InlineData("query documents b --eq 1", "--eq needs an INDEX")]
+    [InlineData("query documents b /n --count --limit 1", "cover all matches")]
     [InlineData("put documents b k {a:1}", "not valid JSON")]
     [InlineData("""put documents b k {"a":1,"a":2}""", "not valid JSON")]
     [InlineData("""put documents b k {"a":"\ud800"}""", "not valid JSON")]

@@ -255,15 +255,36 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
         Assert.Equal("priority=1 r=1 ttl=0", type!.ChosenProperties.ToString());
     }
 
-    [Fact]
-    public async Task Wrappers_of_MongoDB_stay_if_an_index_needs_them()
+    [Theory]
+    [InlineData("plain", "false")]
+    [InlineData("atomic", "true")]
+    public async Task An_import_declares_and_awaits_indexes_of_all_kinds(string kind, string isAtomic)
+    {
+        const string Partial = """(/b) where {"/a":{"in":["x","y"]}}""";
+        var path = _scratch.PathOf("indexed.jsonl");
+        await RunAsync("types", "create", $"old-{kind}", "document", $"atomic={isAtomic}", $"indexes=(/a,desc(/b)),lower(/a),{Partial}");
+        await RunAsync("put", $"old-{kind}", "b", "k", """{"a":"x","b":1}""");
+        await RunAsync("export", $"old-{kind}", "--file", path);
+
+        var import = await GossipCli.RunAsync(Node, ["import", path, "--type", $"new-{kind}", "--create-types"], Cancel);
+
+        Assert.Equal(ExitCode.Done, import.ExitCode);
+        Assert.DoesNotContain("Warning", import.Error, StringComparison.Ordinal);
+        foreach (var index in (string[])["(/a,desc(/b))", "lower(/a)", Partial])
+            Assert.Equal("k", (await RunAsync("query", $"new-{kind}", "b", index, "--keys-only")).Trim());
+    }
+
+    [Theory]
+    [InlineData("wrapped", "/_id/$oid")]
+    [InlineData("wrapped-pair", "(/_id/$oid,/n)")]
+    public async Task Wrappers_of_MongoDB_stay_if_an_index_needs_them(string type, string index)
     {
         const string Document = """{"_id":{"$oid":"65a000000000000000000001"}}""";
-        await PutPropertiesAsync("wrapped", """ "datatype":"document","indexes":["/_id/$oid"] """);
+        await PutPropertiesAsync(type, $""" "datatype":"document","indexes":["{index}"] """);
 
-        await RunAsync("import", _scratch.Save("a.json", Document), "--type", "wrapped", "--bucket", "b", "--generate-keys");
+        await RunAsync("import", _scratch.Save("a.json", Document), "--type", type, "--bucket", "b", "--generate-keys");
 
-        Assert.Contains(Document, Assert.Single(await ExportAsync("b", ["""{"type":"wrapped"}"""])), StringComparison.Ordinal);
+        Assert.Contains(Document, Assert.Single(await ExportAsync("b", [$$"""{"type":"{{type}}"}"""])), StringComparison.Ordinal);
     }
 
     public void Dispose() => _scratch.Dispose();

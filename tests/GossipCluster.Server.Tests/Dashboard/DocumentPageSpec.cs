@@ -10,7 +10,7 @@ public sealed class DocumentPageSpec : ClusterTest
         TakesLong();
         await using var page = await DashboardPage.StartAsync();
         var node = (await StartCompleteAsync(1, new ClusterPlan { IsPatient = true, Extra = ["--partitions", "4"] }))[0];
-        await PutAsync("shop", """{"props":{"datatype":"document","indexes":["/customer","/<img>"]}}""");
+        await PutAsync("shop", """{"props":{"datatype":"document","indexes":["/customer","/<img>","(/customer,desc(/price))"]}}""");
         await PutAsync("shop/buckets/orders/documents/%3Cimg%3E", """{"customer":"a&b","price":3.50,"<img>":{"b":"<img src=x>\u202e"}}""");
         for (var i = 0; i < 55; i++) await PutAsync($"shop/buckets/orders/documents/order-{i}", """{"customer":"bob"}""");
         await page.OpenAsync(node.Url, "/dashboard");
@@ -19,6 +19,11 @@ public sealed class DocumentPageSpec : ClusterTest
         await page.Page.Locator("#queries summary").ClickAsync();
         await page.PressAsync("Run the query");
         await page.SearchesUntilAsync("#query-result", @"^56 results\.$", "#more-found");
+        await page.Page.Locator("#query [name=index]").SelectOptionAsync("(/customer,desc(/price))");
+        await page.Page.GetByLabel("Further conditions").FillAsync("""{"/price":{"missing":true}}""");
+        await page.PressAsync("Run the query");
+        await page.SearchesUntilAsync("#query-result", @"^55 results\.$", "#more-found");
+        await page.Page.GetByLabel("Further conditions").ClearAsync();
         await page.Page.GetByLabel("Compared with").FillAsync("a&b");
         await page.PressAsync("Run the query");
         await page.ShowsAsync("#query-result", @"^1 result\.$");

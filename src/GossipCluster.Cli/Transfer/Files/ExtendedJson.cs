@@ -32,7 +32,7 @@ internal static partial class ExtendedJson
         return JsonElement.Parse(buffer.WrittenSpan);
     }
 
-    public static bool LeadsIntoWrapper(string pointer) => pointer.Split('/')
+    public static bool LeadsIntoWrapper(string index) => index.Split('/', ',', ')', '"')
         .Any(name => name is "$oid" or "$uuid" or "$date" or "$binary" || name.StartsWith("$number", StringComparison.Ordinal));
 
     /// <summary>The id in a cell such as <c>ObjectId(65a0…)</c>; null for other cells.</summary>

@@ -7,7 +7,7 @@ import { preview } from './value.js';
 const keysPerPage = 50;
 const form = byId('query');
 const more = byId('more-found');
-const { index, condition, bound, order } = form.elements;
+const { index, condition, bound, order, where } = form.elements;
 
 // The open bucket: { type, bucket }
 let place = {};
@@ -77,6 +77,7 @@ form.onsubmit = event => {
   event.preventDefault();
   const parameters = new URLSearchParams({ index: index.value, descending: order.value === 'descending', limit: keysPerPage });
   if (bound.value !== '') parameters.set(condition.value, bound.value);
+  if (where.value.trim() !== '') parameters.set('where', where.value);
   query = { parameters, rows: [] };
   readPage(query);
 };
