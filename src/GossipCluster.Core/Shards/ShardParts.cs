@@ -54,8 +54,9 @@ internal sealed class ShardParts
         var barriers = Add(new ReadBarriers(shard, latency));
         var comparisons = Add(new KeyComparisons(shard, Room));
         var pulls = Add(new ContextPulls(shard, Room));
+        var holds = Add(new KeyHolds(shard, Replicas, Running));
         Admission[] admissions =
-            [Add(new KeyTurns(shard)), decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
+            [holds, Add(new KeyTurns(shard)), decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
         Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));
@@ -82,7 +83,7 @@ internal sealed class ShardParts
         Add(new MissedRemoves(shard, Replicas));
         Add(new StalledTransfers(shard, Replicas));
         var oldSlots = Add(new OldSlots(shard, Replicas, ballots));
-        Purges = Add(new Purges(shard, Replicas, Work, oldSlots));
+        Purges = Add(new Purges(shard, Replicas, Work, oldSlots, Add(new Rewrites(shard, Work, Requests))));
         Snapshots = new Snapshots(Replicas);
         Sizes = new SizeSurveys(shard, Replicas, Work);
 

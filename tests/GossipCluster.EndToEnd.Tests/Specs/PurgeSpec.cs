@@ -7,6 +7,7 @@ namespace GossipCluster.EndToEnd.Tests.Specs;
 public sealed class PurgeSpec : ClusterTest
 {
     private const string People = "/types/documents/buckets/people/documents";
+    private const string EditOfBob = "/types/documents/buckets/people/datatypes/bob";
     private const string Address = """{"name":"Ann","address":"1 secret road"}""";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(8);
@@ -18,6 +19,8 @@ public sealed class PurgeSpec : ClusterTest
         var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, Extra = ["--partitions", "8"] });
         await cluster[0].ChangeAsync(HttpMethod.Put, $"{People}/secret?w=3", Address);
         await cluster[0].ChangeAsync(HttpMethod.Put, $"{People}/ann?w=3", Address);
+        await cluster[0].ChangeAsync(HttpMethod.Put, $"{People}/bob?w=3", """{"tags":["secret","new"]}""");
+        await cluster[1].ChangeAsync(HttpMethod.Post, EditOfBob, """{"remove":["/tags/~=\"secret\""]}""");
         Assert.Equal("+OK; +OK", await cluster[1].RedisAsync("SET a secret; SET b secret PX 1"));
         await Eventually.EqualAsync("+OK; +OK", _ => cluster[1].RedisAsync("SELECT 16; SET c secret"), Patience, Cancel);
         await cluster[2].KillAsync();
@@ -41,6 +44,7 @@ public sealed class PurgeSpec : ClusterTest
         foreach (var node in cluster) await node.RestartAsync();
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         Assert.Equal("""{"name":"Ann"}""", (await cluster[2].GetAsync($"{People}/ann?r=3")).Body);
+        Assert.Equal("""{"tags":["new"]}""", (await cluster[2].GetAsync($"{People}/bob?r=3")).Body);
         Assert.Equal("new", await cluster[2].RedisAsync("GET a"));
     }
 

@@ -100,7 +100,7 @@ internal readonly ref struct DocumentItem
         payload.EndPrefixed(start);
     }
 
-    /// <summary>What the marker or text with this dot has created.</summary>
+    /// <summary>The creation that ends with the marker or text with this dot.</summary>
     public Creation CreationAt(Dot dot) => new(Stamp, dot, (int)Math.Min(_itemCount, dot.Counter - 1));
 
     /// <summary>True if the version is a member of that creation, or was written in it.</summary>

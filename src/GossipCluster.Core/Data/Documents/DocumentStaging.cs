@@ -31,7 +31,7 @@ internal sealed class DocumentStaging(OperationStager stager)
             if (await _guards.Check(edit) is { } failed) return failed;
         }
 
-        return await Change(edit.Root, parents: []);
+        return edit.Root is Rewrite ? await new TextRewrite(stager).Stage() : await Change(edit.Root, parents: []);
     }
 
     /// <summary>Pairs the members of a default with the steps that follow it.</summary>
@@ -41,7 +41,9 @@ internal sealed class DocumentStaging(OperationStager stager)
         foreach (var (name, step) in steps)
         {
             var then = step is Default inner ? inner.Then : step;
-            yield return new MemberStep(name, left.Remove(name, out var initial) ? new Default(initial, then) : step);
+            left.Remove(name, out var initial);
+            if (step is Default own && initial is Set set && own.Replaces(set.Json)) initial = own.Initial;
+            yield return new MemberStep(name, initial is null ? step : new Default(initial, then));
         }
 
         foreach (var (name, initial) in left) yield return new MemberStep(name, new Default(initial, Then: null));
@@ -72,7 +74,7 @@ internal sealed class DocumentStaging(OperationStager stager)
                 return DocumentErrors.InsideArray(_cursor.Path);
             case Enter:
                 return DocumentErrors.NoObject(_cursor.Path);
-            case Default given when found is not null:
+            case Default given when found is { } version && !given.Replaces(version.Text):
                 return given.Then is null ? null : await Change(given.Then, parents);
             case Increment:
                 return DocumentErrors.NoNumber(_cursor.Path);

@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>What an edit does to a document or to one of its members. All JSON text is compact UTF-8.</summary>
+/// <summary>The change of a document or of one of its members. All JSON text is compact UTF-8.</summary>
 public abstract record DocumentStep
 {
     private DocumentStep()
@@ -54,7 +54,15 @@ public abstract record DocumentStep
     /// <summary>Gives a value to a member or document that is missing. That value loses against any concurrent set.</summary>
     /// <param name="Initial">A <see cref="Set"/> or <see cref="SetObject"/>.</param>
     /// <param name="Then">Runs afterwards, whether the member was missing or not. It cannot be another default.</param>
-    public sealed record Default(DocumentStep Initial, DocumentStep? Then) : DocumentStep;
+    public sealed record Default(DocumentStep Initial, DocumentStep? Then) : DocumentStep
+    {
+        /// <summary>True if the text is null, and this default is the 0 before an increment or the [] before an append.</summary>
+        internal bool Replaces(ReadOnlyMemory<byte> text) => text.Span.SequenceEqual("null"u8)
+            && this is (Set { Json.Span: [(byte)'0'] }, Increment) or (Set { Json.Span: [(byte)'[', (byte)']'] }, Append);
+    }
+
+    /// <summary>Only for the document itself: see <see cref="TextRewrite"/>.</summary>
+    internal sealed record Rewrite : DocumentStep;
 }
 
 /// <summary>The step for the member with this name, which is UTF-8 without escapes.</summary>

@@ -7,7 +7,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>What documents declare to the kernel (docs/design.md#0076).</summary>
+/// <summary>The properties that documents declare to the kernel (docs/design.md#0076).</summary>
 internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMembers
 {
     public override bool HasOwnNotes => true;
@@ -21,6 +21,8 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
     public override bool HasIncrements => true;
 
     public override bool WritesAfterBarrier => true;
+
+    public override bool ReadsAwaitWrites => true;
 
     /// <summary>A member cannot be read without the markers above it, and no object may lose only some of its members.</summary>
     public override bool PartsNeedEachOther => true;

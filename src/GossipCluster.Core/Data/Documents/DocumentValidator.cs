@@ -18,7 +18,7 @@ internal static class DocumentValidator
 
     public static OperationError? Check(EditDocument edit, ref OperationBudget budget)
     {
-        if (edit.Root is not (OnMembers or Default { Initial: SetObject, Then: null or OnMembers }))
+        if (edit.Root is not (OnMembers or Rewrite or Default { Initial: SetObject, Then: null or OnMembers }))
             return Invalid("A document must be an object.");
 
         foreach (var expected in edit.Expect)
@@ -54,6 +54,8 @@ internal static class DocumentValidator
                     ?? (given.Then is null ? null : Check(given.Then, depth, pathBytes, ref budget));
             case Default:
                 return Invalid("A default must be one value.");
+            case Rewrite when depth > 0:
+                return Invalid("Only a whole document can be rewritten.");
             case Append append:
                 budget.Spend(pathBytes);
                 return CheckTexts(append.Elements, ref budget);

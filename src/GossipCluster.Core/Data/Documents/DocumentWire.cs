@@ -29,6 +29,7 @@ internal static class DocumentWire
         SetWhole = 9,
         AddDecimal = 10,
         OnElements = 11,
+        Rewrite = 12,
     }
 
     public static void Write(WireWriter writer, EditDocument edit)
@@ -124,6 +125,7 @@ internal static class DocumentWire
         Increment => Kind.Increment,
         Append => Kind.Append,
         Default => Kind.Default,
+        Rewrite => Kind.Rewrite,
         _ => throw new UnreachableException($"No form for step {step.GetType().Name}."),
     };
 
@@ -146,6 +148,7 @@ internal static class DocumentWire
             Kind.SetWhole => new SetObject(ReadMembers(ref reader, below)) { IsWhole = true },
             Kind.AddDecimal => StepForms.DecimalIncrement.Read(ref reader),
             Kind.OnElements => ReadElements(ref reader, below),
+            Kind.Rewrite => new Rewrite(),
             _ => new Remove(),
         };
     }

@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Data.Documents;
 /// <param name="Root">The step for the document itself, which is always an object.</param>
 public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Document)
 {
-    /// <summary>What must hold before the edit.</summary>
+    /// <summary>The conditions that must hold before the edit.</summary>
     public IReadOnlyList<Expectation> Expect { get; init; } = [];
 
     /// <summary>True if its guards need no decision. One primary of the region then checks them (docs/design.md#0086).</summary>
@@ -31,7 +31,7 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
     /// <summary>False for a put without guards. Only that can be staged without knowing the document.</summary>
     internal override bool NeedsState => Root is not DocumentStep.SetObject || IsLocal;
 
-    internal override bool OnlyRemoves => IsRemoving(Root);
+    internal override bool OnlyRemoves => Root is DocumentStep.Rewrite || IsRemoving(Root);
 
     internal override bool FitsFullKey => OnlyRemoves || Root is DocumentStep.SetObject;
 

@@ -5,7 +5,7 @@ namespace GossipCluster.Core.Data.Documents;
 
 /// <summary>A scalar, an array or a whole object: a stored text, and the edits that lie over it (docs/design.md#0084).</summary>
 /// <param name="Node">The items at and below its place; null if there are none.</param>
-/// <param name="Original">What a text above has for this place; empty if there is no such text, or if it lacks the member.</param>
+/// <param name="Original">The value of this place in a text above; empty if there is no such text, or if it lacks the member.</param>
 internal readonly record struct EditedText(MemberNode? Node, ReadOnlyMemory<byte> Original = default)
 {
     /// <summary>The text that the edits apply to; null if the member is missing.</summary>

@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>What a member must be before an edit.</summary>
+/// <summary>A condition on a member, which must hold before an edit.</summary>
 /// <param name="Path">The names, indexes and <see cref="ElementSelector.ToToken">selectors</see> that lead to the member.</param>
 /// <param name="Json">Its value or hash; empty if it must be missing. Values are compared, so 1.0 equals 1.</param>
 public sealed record Expectation(IReadOnlyList<ReadOnlyMemory<byte>> Path, ReadOnlyMemory<byte> Json)
@@ -8,13 +8,13 @@ public sealed record Expectation(IReadOnlyList<ReadOnlyMemory<byte>> Path, ReadO
     /// <summary>The size of a hash.</summary>
     public const int HashBytes = 16;
 
-    /// <summary>What is compared.</summary>
+    /// <summary>The kind of comparison.</summary>
     public ExpectationKind Kind { get; init; }
 
     internal bool HasSelector => Path.Any(token => ElementSelector.Of(token) is not null);
 }
 
-/// <summary>What an <see cref="Expectation"/> compares.</summary>
+/// <summary>The kinds of comparison of an <see cref="Expectation"/>.</summary>
 public enum ExpectationKind : byte
 {
     /// <summary>The value, or that there is none.</summary>

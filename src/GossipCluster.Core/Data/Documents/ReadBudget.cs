@@ -5,7 +5,7 @@ namespace GossipCluster.Core.Data.Documents;
 /// <summary>Limits what the guards and selectors of one edit read.</summary>
 internal sealed class ReadBudget(OperationStager stager)
 {
-    /// <summary>What the visit of an element costs, beyond its text.</summary>
+    /// <summary>The cost of visiting an element, beyond its text.</summary>
     public const int ElementBytes = 32;
 
     private readonly long _end = stager.GuardBytes + stager.Ids.Limits.WholeKeyBytesMax;

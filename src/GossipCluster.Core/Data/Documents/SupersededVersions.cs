@@ -4,7 +4,7 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>What a write must do for the versions of a document that it supersedes (docs/design.md#0077).</summary>
+/// <summary>Handles the owners and notes of the versions that a write supersedes (docs/design.md#0077).</summary>
 internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder delta, DotSet.Builder stagedClock) : IRemoveNotes
 {
     // Beyond this number, a version no longer names creations that this replica knows to be gone.
@@ -62,7 +62,7 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
         return true;
     }
 
-    /// <summary>Supersedes one version or append at the cursor. What its write has done below that place still counts.</summary>
+    /// <summary>Supersedes one version or append at the cursor. The items of its write below that place still count.</summary>
     public void TakeOnly(in ItemEdit item, byte node)
     {
         delta.Supersede(item.Slot, item.Counter);

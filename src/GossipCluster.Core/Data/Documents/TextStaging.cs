@@ -27,6 +27,8 @@ internal sealed class TextStaging(OperationStager stager)
                 return null;
             case Set or SetObject:
                 return await Replace(DocumentText.Of(step), owners);
+            case Default given when found is { } version && given.Replaces(version.Text):
+                return await CreateDefault(given, owners);
             case Default given when found is not null || given is (_, Set or SetObject or Remove) or (Set, Merge):
                 return await Change(given.Then, value, owners);
             case Default given:
@@ -52,7 +54,7 @@ internal sealed class TextStaging(OperationStager stager)
         }
     }
 
-    /// <summary>Supersedes the items at and below the cursor. What is in a text that stays must be marked as gone.</summary>
+    /// <summary>Supersedes the items at and below the cursor. A part of a text that stays must be marked as gone.</summary>
     public async Sliced RemoveAll(bool isMarked, IReadOnlyList<Creation> owners)
     {
         var hadItems = await stager.Removes.Remove(isBelow: true);

@@ -15,6 +15,9 @@ internal abstract class TypeDefinition(DataType type) : ItemLayout(type)
     /// <summary>True if a write waits until its replica has the changes of a majority and of the client's context.</summary>
     public virtual bool WritesAfterBarrier => false;
 
+    /// <summary>True if clients read long values between small writes. A read then waits briefly for a write that is on its way.</summary>
+    public virtual bool ReadsAwaitWrites => false;
+
     /// <summary>True if a remove with a context can run on a replica that lacks a part of the key.</summary>
     public virtual bool RemovesByContext => !WritesAfterBarrier;
 

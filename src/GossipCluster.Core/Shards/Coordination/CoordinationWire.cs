@@ -153,7 +153,10 @@ public static class CoordinationWire
         (42, IndexReply.Form),
         (43, SurveyRequest.Form),
         (44, SearchRequest.Form),
-        (45, SearchReply.Form)));
+        (45, SearchReply.Form),
+        (50, HoldRequest.Form),
+        (51, HoldReply.Form),
+        (52, HoldEnd.Form)));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CallMessage message) => Message.Write(writer, message);

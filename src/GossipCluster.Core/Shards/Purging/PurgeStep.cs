@@ -13,7 +13,7 @@ public enum PurgeStep
     Files,
 }
 
-/// <summary>What a step of a purge waits for. Of several causes, an operator sees the greatest.</summary>
+/// <summary>The cause for which a step of a purge waits. Of several causes, an operator sees the greatest.</summary>
 public enum PurgeWait
 {
     /// <summary>The step is done.</summary>
@@ -24,6 +24,9 @@ public enum PurgeWait
 
     /// <summary>Changes or answers of other nodes.</summary>
     Peers,
+
+    /// <summary>Documents keep the first text of changed or removed elements until they are rewritten.</summary>
+    Rewrites,
 
     /// <summary>Notes name deleted keys and elements until their writes cannot be repeated any more.</summary>
     RetryWindow,

@@ -4,7 +4,7 @@ namespace GossipCluster.Core.Shards.Purging;
 
 /// <summary>Takes the replicas of a shard through the steps of purges. A step advances only while an operator asks for it.</summary>
 /// <remarks>A purge deletes nothing early. It hastens the usual cleanup, and finds out when that has reached all earlier changes.</remarks>
-internal sealed class Purges(ShardContext shard, HostedReplicas replicas, SlicedWork work, OldSlots slots) : ShardPart
+internal sealed class Purges(ShardContext shard, HostedReplicas replicas, SlicedWork work, OldSlots slots, Rewrites rewrites) : ShardPart
 {
     // A step that is forgotten begins again when it is asked for.
     private const int StepsMax = 16;
@@ -36,7 +36,11 @@ internal sealed class Purges(ShardContext shard, HostedReplicas replicas, Sliced
         var until = new ReplicaWaits(hosted, work);
         IEnumerable<PurgeWait>[] inOrder = (step, hosted.Protocol.IsPrimary) switch
         {
-            (PurgeStep.Keys, true) => [until.CaughtUp(), until.RepliesAreGone(), until.ExpiredAreDeleted(), until.NotesAreDeleted()],
+            (PurgeStep.Keys, true) =>
+            [
+                until.CaughtUp(), rewrites.UntilRewritten(hosted), until.RepliesAreGone(), until.ExpiredAreDeleted(),
+                until.NotesAreDeleted(),
+            ],
             (PurgeStep.Keys, false) => [],
             (PurgeStep.Copies, true) => [until.CaughtUp(), until.LogIsTrimmed(), until.TransferHasEnded(), slots.UntilReplaced(hosted)],
             (PurgeStep.Copies, false) => [until.HandedOff(), until.TransferHasEnded(), slots.UntilReplaced(hosted)],

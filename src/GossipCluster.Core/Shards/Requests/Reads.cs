@@ -28,6 +28,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     private readonly Dictionary<ulong, RunningRead> _running = [];
     private readonly List<ReadEffect> _steps = [];
     private readonly LatencyEstimate _latency = new();
+    private readonly AwaitedStates _awaited = new(shard);
 
     public override bool IsBusy => _running.Count > 0;
 
@@ -67,8 +68,11 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         foreach (var read in _running.Values.ToArray()) Feed(read, ReadInput.ReachabilityChanged(node, isReachable));
     }
 
+    public override void Durable(HostedReplica hosted, Batch batch) => ContinueAwaited();
+
     public override void Tick()
     {
+        ContinueAwaited();
         foreach (var read in _running.Values.Where(read => read.Machine.NextDeadline <= shard.Now).ToArray()) Feed(read, ReadInput.Tick);
     }
 
@@ -77,6 +81,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     {
         if (!_running.TryGetValue(answer.Call, out var read)) return;
         read.Add(from, answer.Digest, answer.Clock, answer.IdCompactions);
+        read.HasAnswerFromBehind |= answer.Behind;
         Feed(read, ReadInput.DigestRead(from, answer.Digest, answer.HasDatum, answer.Behind));
     }
 
@@ -108,10 +113,11 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             switch (effect.Kind)
             {
                 case ReadEffectKind.AskState or ReadEffectKind.AskDigest when effect.Node == shard.Self:
-                    AnswerOwn(read);
+                    AnswerOwn(read, shard.Self);
                     break;
                 case ReadEffectKind.AskState:
-                    shard.Effects.Send(effect.Node, read.Hosted.Address, StateRequestFor(read));
+                    if (_awaited.TryAdd(read, effect.Node)) ContinueAwaited();
+                    else shard.Effects.Send(effect.Node, read.Hosted.Address, StateRequestFor(read));
                     break;
                 case ReadEffectKind.AskDigest:
                     shard.Effects.Send(effect.Node, read.Hosted.Address, new CoordinationMessage.ReadDigest(read.Request, read.Key, read.RingVersion));
@@ -129,6 +135,18 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         }
 
         _steps.Clear();
+    }
+
+    private void ContinueAwaited()
+    {
+        while (_awaited.TakeEnded() is var (read, peer, isIncluded))
+        {
+            if (read.Machine.IsAnswered) continue;
+
+            read.HasAwaitedState |= isIncluded;
+            if (isIncluded) AnswerOwn(read, peer);
+            else shard.Effects.Send(peer, read.Hosted.Address, StateRequestFor(read));
+        }
     }
 
     private void AskNextRegion(RunningRead read)
@@ -202,14 +220,15 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         return reader;
     }
 
-    private void AnswerOwn(RunningRead read)
+    /// <summary>Gives the own state as the answer of this node, or of a peer whose state it includes.</summary>
+    private void AnswerOwn(RunningRead read, NodeName node)
     {
         var (snapshot, isBehind) = (read.Hosted.Replica.SnapshotOf(read.Key), shard.Rules.IsBehind(read.Hosted.Protocol, read.RingVersion));
-        if (work.IsLarge(snapshot.ByteCount)) AnswerOwnAfterScan(read, snapshot, isBehind);
-        else AnswerOwn(read, snapshot, isBehind);
+        if (work.IsLarge(snapshot.ByteCount)) AnswerOwnAfterScan(read, node, snapshot, isBehind);
+        else AnswerOwn(read, node, snapshot, isBehind);
     }
 
-    private void AnswerOwnAfterScan(RunningRead read, in KeySnapshot snapshot, bool isBehind)
+    private void AnswerOwnAfterScan(RunningRead read, NodeName node, in KeySnapshot snapshot, bool isBehind)
     {
         var scan = snapshot.PrepareScan(withValue: true);
         read.Timer?.Enter(TimeUse.Queue);
@@ -220,15 +239,15 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             read.Timer?.Enter(TimeUse.Run);
             var scanned = await scan(slicer);
             read.Timer?.Enter(TimeUse.Peers);
-            if (!read.Machine.IsAnswered) AnswerOwn(read, scanned, isBehind);
+            if (!read.Machine.IsAnswered) AnswerOwn(read, node, scanned, isBehind);
         }
     }
 
-    private void AnswerOwn(RunningRead read, in KeySnapshot snapshot, bool isBehind)
+    private void AnswerOwn(RunningRead read, NodeName node, in KeySnapshot snapshot, bool isBehind)
     {
         var local = new LocalState(snapshot, shard.Rules.DigestOf(snapshot));
         read.Add(shard.Self, local.Digest, snapshot.Clock, []);
-        FeedSoon(read, ReadInput.StateRead(shard.Self, local.Digest, snapshot.Exists, isBehind, local));
+        FeedSoon(read, ReadInput.StateRead(node, local.Digest, snapshot.Exists, isBehind, local));
     }
 
     /// <summary>Answers with one state if some are condensed.</summary>
@@ -310,7 +329,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         var reply = ReplyOf(reader.Value, reader.Clock, reader.ExpiresAt);
         if (!read.Command.AwaitRepair) read.Client.Send(reply);
         read.Joined = reader.Clock;
-        if (states.Length > 1) Repair(read, reader.Digest);
+        if (states.Length > 1 && !read.HasAwaitedState) Repair(read, reader.Digest);
         if (!read.Command.AwaitRepair) return;
         if (read.Lacking.IsEmpty) read.Client.Send(reply);
         else waits.AwaitRepair(read, reply);

@@ -57,6 +57,12 @@ internal sealed class RunningRead(
     /// <summary>True if a peer has sent a state that cannot be joined.</summary>
     public bool HasCondensed { get; set; }
 
+    /// <summary>True if a digest has come from a node that is no up-to-date primary.</summary>
+    public bool HasAnswerFromBehind { get; set; }
+
+    /// <summary>True if the own state has answered for a peer: see <see cref="AwaitedStates"/>.</summary>
+    public bool HasAwaitedState { get; set; }
+
     /// <summary>The client's context, and what the nodes had when they first answered. A result with all of it misses nothing.</summary>
     public DotSet Needed =>
         Answers.DistinctBy(answer => answer.Node).Aggregate(Command.AtLeast ?? DotSet.Empty, (all, answer) => all.Union(answer.Clock));
@@ -70,6 +76,9 @@ internal sealed class RunningRead(
         Answers.Add((node, digest, clock));
         Trace?.Answered(node, digest, clock);
     }
+
+    /// <summary>Null if the node has not answered.</summary>
+    public DotSet? FirstClockOf(NodeName node) => Answers.Find(answer => answer.Node == node).Clock;
 
     /// <summary>What a state has seen: the joined clocks of all nodes that answered with an equal state.</summary>
     public DotSet ClockOf(UInt128 digest)

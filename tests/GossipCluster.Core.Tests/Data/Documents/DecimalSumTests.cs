@@ -11,6 +11,23 @@ public sealed class DecimalSumTests
     private readonly DocumentCopies _copies = new();
 
     [Theory]
+    [InlineData("{'l':null,'n':null}", "", "{'l':[1,2],'n':3.0}")]
+    [InlineData("{'a':[{'l':null,'n':null}]}", "/a/~={}", "{'a':[{'l':[1,2],'n':3.0}]}")]
+    [InlineData(DocumentCopies.Missing, "", "{'l':[1,2],'n':3.0}")]
+    public void Sums_and_lists_that_start_in_place_of_a_null_merge(string start, string place, string merged)
+    {
+        _copies.Start(start);
+
+        _copies.Write(_copies.A, Begin("1"), _copies.NewId());
+        _copies.Write(_copies.B, Begin("2"), _copies.NewId());
+
+        Assert.Equal(merged, _copies.Settled());
+
+        EditDocument Begin(string element) => Edit(
+            place, Default("{'l':null,'n':null}", Enter(("l", Default("[]", Append(element))), ("n", Default("0", Increment(1.5m))))));
+    }
+
+    [Theory]
     [InlineData("0", "1.5", "2", "3.5")]
     [InlineData("0.1", "0.2", "-0.3", "0.0")]
     [InlineData("1.50", "1", "-3", "-0.50")]

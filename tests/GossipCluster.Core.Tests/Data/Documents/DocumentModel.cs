@@ -11,7 +11,7 @@ internal sealed class DocumentModel
     private readonly HashSet<Entry> _written = [];
     private readonly HashSet<Entry> _removed = [];
 
-    /// <summary>What a step does to ordinary JSON. Null stands for a missing member.</summary>
+    /// <summary>Applies a step to ordinary JSON. Null stands for a missing member.</summary>
     public static JsonNode? Plain(JsonNode? before, DocumentStep step)
     {
         switch (step)

@@ -1,0 +1,98 @@
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Core.Slicing;
+
+namespace GossipCluster.Core.Shards.Purging;
+
+/// <summary>Lets the first primary give each edited document a <see cref="TextRewrite"/>, one batch at a time.</summary>
+internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests requests) : ShardPart
+{
+    // Bounds the time for which a batch holds its keys. A larger document has its own batch, and may need several writes.
+    private const int BatchBytesMax = 1 << 20;
+
+    private readonly Queue<RewriteBatch> _batches = [];
+
+    public override bool IsBusy => _batches.Count > 0;
+
+    public override void AddRoutes(Routes routes) => routes.On<HoldReply>((at, reply) =>
+    {
+        if (_batches.TryPeek(out var batch)) batch.Receive(at.From, reply);
+    });
+
+    public override void Tick()
+    {
+        while (_batches.TryPeek(out var batch))
+        {
+            batch.Continue();
+            if (!batch.HasEnded) return;
+            _batches.Dequeue();
+        }
+    }
+
+    /// <summary>Goes on until no text has a part that the present edits have changed or removed.</summary>
+    public IEnumerable<PurgeWait> UntilRewritten(HostedReplica hosted)
+    {
+        if (hosted.Protocol.Role.Primaries[0] != shard.Self) yield break;
+
+        HashSet<Key>? open = null;
+        while (open is not { Count: 0 })
+        {
+            List<Key>? edited = null;
+            work.AddWalk(async slicer => edited = await FindEdited(hosted.Replica, open, slicer), endsAt: TimeSpan.MaxValue);
+            while (edited is null) yield return open is null ? PurgeWait.Work : PurgeWait.Rewrites;
+            while (edited.Count > 0 && shard.View.HasMemberWithout(Capability.Searches)) yield return PurgeWait.Peers;
+
+            open = [.. edited.Where(key => BytesOf(hosted, key) > BatchBytesMax)];
+            List<RewriteBatch> batches = [.. InBatches(hosted, edited).Select(keys => new RewriteBatch(shard, hosted, keys, requests))];
+            batches.ForEach(_batches.Enqueue);
+            while (batches is [.., { HasEnded: false }]) yield return PurgeWait.Rewrites;
+
+            open.UnionWith(batches.SelectMany(batch => batch.Unwritten));
+        }
+    }
+
+    private static long BytesOf(HostedReplica hosted, Key key) => hosted.Replica.Durable.TreeOf(key).ByteCount;
+
+    private static async Sliced<List<Key>> FindEdited(Replica replica, HashSet<Key>? among, Slicer slicer)
+    {
+        List<Key> edited = [];
+        for (var position = 0UL; position < KeyTable.WalkEnd;)
+        {
+            var keys = replica.Durable.Keys.Walk(position, out _, out position).ToArray();
+            foreach (var (key, tree) in keys)
+            {
+                if (among?.Contains(key) != false && await TextRewrite.IsNeededBy(tree, slicer)) edited.Add(key);
+            }
+
+            await slicer.Visit(keys.Length * Slicer.LookupBytes);
+        }
+
+        return edited;
+    }
+
+    private static IEnumerable<List<Key>> InBatches(HostedReplica hosted, List<Key> keys)
+    {
+        List<Key> batch = [];
+        var byteCount = 0L;
+        foreach (var key in keys)
+        {
+            var bytes = BytesOf(hosted, key);
+            if (batch.Count == HoldRequest.KeysMax || (batch.Count > 0 && byteCount + bytes > BatchBytesMax))
+            {
+                yield return batch;
+                batch = [];
+                byteCount = 0;
+            }
+
+            batch.Add(key);
+            byteCount += bytes;
+        }
+
+        if (batch.Count > 0) yield return batch;
+    }
+}
