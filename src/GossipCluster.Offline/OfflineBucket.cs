@@ -87,7 +87,9 @@ public sealed partial class OfflineBucket
 
     /// <summary>Replaces a failed change with a new one that has the same steps. An uncertain change may then count twice.</summary>
     /// <returns>False if it was dismissed or repeated before.</returns>
-    /// <exception cref="GossipClusterException">The steps do not fit the local documents. The failed change stays.</exception>
+    /// <exception cref="GossipClusterException">
+    /// The steps do not fit the local documents, or build on a refused change that was not repeated. The failed change stays.
+    /// </exception>
     public Task<bool> RepeatAsync(FailedChange change, CancellationToken cancel = default)
     {
         var id = IdOf(change);

@@ -73,6 +73,37 @@ public sealed class ObjectStoryTests : JobTest
         Assert.Equal(["guard-failed", "follows-refused", "follows-refused"], ErrorsOfBob);
     }
 
+    [Fact]
+    public async Task A_repeated_edit_of_a_refused_report_spares_an_equal_one()
+    {
+        await BeginAsync(rule: null);
+        await EditAsync(Ann, job => job.Report = new("crew", "draft"));
+        await EditAsync(Bob, job => job.Report = new("crew", "draft"), job => job.Report = job.Report! with { Text = "unsafe" });
+        await SyncAsync();
+
+        await Assert.ThrowsAsync<GossipClusterException>(() => Bob.RepeatAsync(Bob.FailedChanges()[1], Cancel));
+        await Bob.DismissAsync(Bob.FailedChanges()[0], Cancel);
+        Bob = await StartAsync("bob");
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => Bob.RepeatAsync(Bob.FailedChanges()[0], Cancel));
+
+        Assert.Matches("builds on a refused one", refused.Message);
+        Assert.Equal(new Report("crew", "draft"), (await SyncAsync()).Report);
+    }
+
+    [Fact]
+    public async Task An_edit_of_a_refused_report_can_be_repeated_after_that_report()
+    {
+        await BeginAsync(rule: null);
+        await EditAsync(Bob, job => job.Report = new("bob", "draft"), job => job.Report = job.Report! with { Text = "unsafe" });
+        await Bob.WithdrawAsync(Bob.WaitingChanges()[0], Cancel);
+        await SyncAsync();
+        Assert.Equal(["withdrawn", "follows-refused"], ErrorsOfBob);
+
+        foreach (var failed in Bob.FailedChanges()) await Bob.RepeatAsync(failed, Cancel);
+
+        Assert.Equal(new Report("bob", "unsafe"), (await SyncAsync()).Report);
+    }
+
     [Theory]
     [InlineData(OfflineStepSet.Basic)]
     [InlineData(OfflineStepSet.Extended)]

@@ -11,6 +11,10 @@ internal sealed record Refusal(string Error, string Message)
 
     public static readonly Refusal FollowsRefused = new("follows-refused", "The change builds on an earlier one that has failed.");
 
+    public static readonly Refusal LacksBase = new(
+        FollowsRefused.Error,
+        "The change builds on a refused one, so it could land in somebody else's object. Repeat that one first, or make a new change.");
+
     public static readonly Refusal Withdrawn = new("withdrawn", "The application has withdrawn the change.");
 
     public static Refusal DocumentTooLarge(string key) => new("document-too-large", $"The document '{key}' is too large for devices.");

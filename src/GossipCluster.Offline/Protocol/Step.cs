@@ -19,7 +19,7 @@ internal enum StepKind
     Number,
 }
 
-/// <summary>What a change does to one document. <paramref name="Json"/> is the document or the edit, and null for a delete.</summary>
+/// <summary>The write to one document. <paramref name="Json"/> is the document or the edit, and null for a delete.</summary>
 internal sealed record Step(string Key, StepKind Kind, string? Json)
 {
     public const int DepthMax = 128;

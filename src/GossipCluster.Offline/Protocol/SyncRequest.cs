@@ -20,5 +20,5 @@ internal sealed record SentChange(
     public SentChange Refused(Refusal refusal) => this with { Steps = [], Needs = [], Refusal = refusal };
 }
 
-/// <summary>What the device has in a range: all its tags, or else their sum.</summary>
+/// <summary>The content of a range on the device: all its tags, or else their sum.</summary>
 internal sealed record RangeQuestion(string Prefix, ulong Sum, IReadOnlyList<ulong>? Tags);

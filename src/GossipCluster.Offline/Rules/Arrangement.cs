@@ -26,7 +26,7 @@ internal sealed class Arrangement(JsonArray array)
         }
     }
 
-    /// <summary>The new elements. What the edit has appended meanwhile stays at the end.</summary>
+    /// <summary>The new elements. Those that the edit has appended meanwhile stay at the end.</summary>
     public JsonNode?[] Result(Func<JsonNode?, JsonNode?> copy) =>
     [
         .. _order.Except(_removed).Select(number => number < _oldCount ? array[number] : copy(_inserted[number - _oldCount])),

@@ -2,7 +2,7 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <content>What the device learns.</content>
+/// <content>The replies that the device receives.</content>
 internal sealed partial class BucketCopy
 {
     // An idle device stores the time of its last sync only this often, to spare its flash memory.

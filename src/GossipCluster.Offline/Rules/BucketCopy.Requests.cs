@@ -2,7 +2,7 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <content>What the device sends.</content>
+/// <content>The requests that the device sends.</content>
 internal sealed partial class BucketCopy
 {
     private static readonly Refusal TooLargeToSend = new(Refusal.TooLarge, "The server or a proxy accepts no request of this size.");
@@ -30,7 +30,7 @@ internal sealed partial class BucketCopy
     /// <summary>True if a change up to this one still waits for its outcome or its documents.</summary>
     public bool HasOutboxUpTo(long id) => _outbox.Waiting.Keys.Take(1).Concat(_outbox.Applied.Keys.Take(1)).Any(first => first <= id);
 
-    /// <summary>Makes the next comparison see all that the bucket has by now. What was downloaded stays.</summary>
+    /// <summary>Makes the next comparison see all that the bucket has by now. Downloaded documents stay.</summary>
     public void RestartComparison()
     {
         _openRanges = [];

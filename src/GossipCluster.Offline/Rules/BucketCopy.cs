@@ -77,8 +77,11 @@ internal sealed partial class BucketCopy
         step.OnlyDefaults && _outbox.Views.TryGetValue(step.Key, out var view) && (view.Has(step) || view.Has(WithoutCreation(step)));
 
     /// <summary>Replaces a failed change with a new one that has its steps. Returns null if it is gone.</summary>
-    public Change? Repeat(long id, DateTimeOffset now) =>
-        _outbox.Failed.TryGetValue(id, out var failed) ? Enqueue(failed.Steps, now, failed) : null;
+    public Change? Repeat(long id, DateTimeOffset now)
+    {
+        if (!_outbox.Failed.TryGetValue(id, out var failed)) return null;
+        return LacksBase(failed) ? throw Refusal.LacksBase.ToException() : Enqueue(failed.Steps, now, failed);
+    }
 
     /// <summary>Uploads a refusal in place of a waiting change. Returns null if it is too late for that.</summary>
     public Change? Withdraw(long id)
@@ -91,9 +94,11 @@ internal sealed partial class BucketCopy
 
     public bool Dismiss(long id)
     {
-        if (!_outbox.Failed.ContainsKey(id)) return false;
+        if (!_outbox.Failed.TryGetValue(id, out var failed)) return false;
 
-        Commit(new BucketWrite(_state) { Changes = { [id] = null } });
+        var write = new BucketWrite(_state);
+        RemoveFailed(failed, repeat: null, write);
+        Commit(write);
         return true;
     }
 
@@ -170,7 +175,7 @@ internal sealed partial class BucketCopy
             : new Change(LastId + 1, _newRunId(), _state.Start + 1, Number: 1, now, steps, follows);
 
         var write = new BucketWrite(_state with { Start = Math.Max(_state.Start, change.Start) }) { Changes = { [change.Id] = change } };
-        if (replaced is not null) write.Changes[replaced.Id] = null;
+        if (replaced is not null) RemoveFailed(replaced, change, write);
         Commit(write);
         _lastOfRun = change;
         return change;

@@ -28,6 +28,10 @@ internal sealed record Change(
     /// <summary>If a waiting change has a refusal, the device uploads that in place of the steps.</summary>
     public Refusal? Refusal { get; init; }
 
+    /// <summary>True if it builds on a refused change that the application has dismissed.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasLostBase { get; init; }
+
     [JsonIgnore]
     public bool HasFailed => State is ChangeState.Refused or ChangeState.Uncertain;
 

@@ -26,7 +26,7 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
         var outerFirst = edit.MemberDefaults.OrderBy(given => given.Pointer.Length);
         foreach (var step in outerFirst.Concat(edit.Steps.Where(step => step.IsWrite)))
         {
-            if (Plan(step) is { } refusal) return About(step, refusal);
+            if (Plan(step, edit) is { } refusal) return About(step, refusal);
         }
 
         foreach (var (step, slot) in _writes)
@@ -40,6 +40,9 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
 
     private static Refusal About(EditStep step, Refusal refusal) => refusal with { Message = $"'{step.Pointer}' {refusal.Message}." };
 
+    private static bool ReplacesNull(EditStep given, ParsedEdit edit) => edit.Steps.Any(step =>
+        step.Pointer == given.Pointer && (step.Kind, given.Value?.ToJsonString()) is (EditKind.Increment, "0") or (EditKind.Append, "[]"));
+
     private static ExactNumber? NumberIn(Slot slot)
     {
         if (!slot.Exists) return ExactNumber.Of(0);
@@ -48,7 +51,7 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
             : null;
     }
 
-    private Refusal? Plan(EditStep step)
+    private Refusal? Plan(EditStep step, ParsedEdit edit)
     {
         var tokens = EditPointer.TokensOf(step.Pointer);
         var removed = step.Kind == EditKind.Remove && tokens.Length > 1 ? ElementMatch.Parse(tokens[^1]) : null;
@@ -63,7 +66,7 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
         if (step.Kind == EditKind.Arrange) return PlanEntries(slot, step.Entries);
 
         if (step.IsWrite) _writes.Add((step, slot));
-        else if (!slot.Exists) journal.Set(slot, step.Value);
+        else if (!slot.Exists || (slot.Value is null && ReplacesNull(step, edit))) journal.Set(slot, step.Value);
         return null;
     }
 

@@ -5,7 +5,7 @@ using GossipCluster.Client.Edits;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>What an edit does at one pointer. An increment has <see cref="By"/> instead of a value.</summary>
+/// <summary>The step of an edit at one pointer. An increment has <see cref="By"/> instead of a value.</summary>
 internal sealed record EditStep(EditKind Kind, string Pointer, JsonNode? Value)
 {
     public decimal By { get; init; }

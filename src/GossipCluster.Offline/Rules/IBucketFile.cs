@@ -2,7 +2,7 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>What a device stores for one bucket. The rules keep all of it in memory, except the texts of confirmed documents.</summary>
+/// <summary>The data of one bucket on a device. The rules keep all of it in memory, except the texts of confirmed documents.</summary>
 internal interface IBucketFile
 {
     /// <summary>Everything as one write. The texts of its documents may be empty.</summary>
@@ -25,7 +25,7 @@ internal sealed record BucketWrite(BucketState State)
     public SortedDictionary<long, Change?> Changes { get; } = [];
 }
 
-/// <summary>What the device knows of its mark. <paramref name="Start"/> is the greatest start of a run that it has seen.</summary>
+/// <summary>The mark as the device knows it. <paramref name="Start"/> is the greatest start of a run that it has seen.</summary>
 internal sealed record BucketState(ulong? Mark, long Revision, long? Epoch, long Start, DateTimeOffset? LastSync)
 {
     public static readonly BucketState New = new(Mark: null, Revision: 0, Epoch: null, Start: 0, LastSync: null);

@@ -25,7 +25,7 @@ internal sealed class ParsedEdit : EditReader<JsonTokens>
     /// <summary>The document that the edit creates if there is none; null if it creates none.</summary>
     public JsonNode? Initial => _steps.Find(step => step is { Kind: EditKind.Default, Pointer: [] })?.Value;
 
-    /// <summary>What the edit stores in place of the whole document; null if it changes members.</summary>
+    /// <summary>The value that replaces the whole document; null if it changes members.</summary>
     public JsonNode? Replacement => _steps.Find(step => step is { Kind: EditKind.Set, Pointer: [] })?.Value;
 
     public IEnumerable<EditStep> MemberDefaults => _steps.Where(step => step.IsMemberDefault);

@@ -2,7 +2,7 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>What the ranges of one reply mean for the confirmed documents.</summary>
+/// <summary>Compares the ranges of one reply with the confirmed documents.</summary>
 internal sealed class RangeComparison
 {
     private const string Digits = "0123456789abcdef";

@@ -1,6 +1,6 @@
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>What the application is told: the documents that may look different now, and the changes that have just failed.</summary>
+/// <summary>For the application: the documents that may look different now, and the changes that have just failed.</summary>
 internal sealed record Received(IReadOnlyList<string> ChangedKeys, IReadOnlyList<Change> Failed)
 {
     public static readonly Received Nothing = new([], []);

@@ -12,8 +12,8 @@ namespace GossipCluster.Offline.Writes;
 /// comes first, so a guard holds whether or not somebody else has stored the same default meanwhile.
 /// </remarks>
 /// <param name="key">The document.</param>
-/// <param name="shown">What the device shows for it.</param>
-/// <param name="constants">What the class reads for missing members.</param>
+/// <param name="shown">The document as the device shows it.</param>
+/// <param name="constants">The values that the class reads for missing members.</param>
 internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictionary<string, JsonNode?> constants)
 {
     /// <summary>The step that only stores the defaults of an edit, if it has any.</summary>
@@ -28,7 +28,7 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
 
     /// <param name="edit">The edit.</param>
     /// <param name="basic">The same with the kinds and paths that rules for basic steps expect.</param>
-    /// <param name="mode">What the guards were chosen by.</param>
+    /// <param name="mode">The mode by which the guards were chosen.</param>
     public Step[] StepsOf(IReadOnlyList<EditStep> edit, IReadOnlyList<EditStep> basic, EditMode mode)
     {
         var added = edit.Where(step => IsAdded(step, edit, basic)).ToList();

@@ -106,7 +106,7 @@ internal sealed class DeviceClients(Random random, OfflineMutant mutant) : IDeci
         if (device.Copy.Reset != ResetCause.None && OneIn(2)) device.AcceptReset();
         if (device.Copy.Failed.FirstOrDefault() is not { } failed || !OneIn(4)) return;
 
-        if (OneIn(2)) device.Dismiss(failed.Id);
+        if (OneIn(2) || device.Copy.LacksBase(failed)) device.Dismiss(failed.Id);
         else device.Repeat(failed.Id);
     }
 
