@@ -13,6 +13,19 @@ internal static class DocumentSample
          "count":1,"tags":["new"],"address":{"zip":"01067","floor":2},"note":null}
         """;
 
+    private const string WithElements = """
+        {"set":{"/lines":[{"id":1,"hours":0.5,"notes":["a","b"]},{"id":2},{"id":3}]},
+         "replace":{"/price":{"amount":4,"currency":"EUR","note":"old"}}}
+        """;
+
+    private static readonly string[] ElementEdits =
+    [
+        """{"append":{"/lines":[{"id":4},{"id":5}]},"set":{"/lines/~={\"id\":3}/done":true},"increment":{"/total":0.25}}""",
+        """{"remove":["/lines/~={\"id\":2}","/lines/~={\"id\":4}","/lines/~={\"id\":1}/notes/~=\"a\"","/tags/~=\"new\""]}""",
+        """{"arrange":{"/lines":[{"move":"~={\"id\":5}","after":null},{"insert":{"id":6}}]},"remove":["/price/note"]}""",
+        """{"increment":{"/lines/~={\"id\":1}/hours":1.25,"/price/amount":-0.000000000001,"/total":2}}""",
+    ];
+
     private static readonly Dictionary<string, string> Types = new(StringComparer.Ordinal)
     {
         ["orders"] = """{"datatype":"document","indexes":["/customer","/placed","/paid","/count","/tags","/address/zip","$key"]}""",
@@ -49,6 +62,19 @@ internal static class DocumentSample
         }
 
         await cluster[0].GetAsync(PathOfQuery(Queries[0]));
+    }
+
+    /// <summary>Adds edited elements, a replaced object and decimal sums to the documents. It needs version 0.6.</summary>
+    public static async Task EditElementsAsync(ProcessCluster cluster, string name)
+    {
+        foreach (var bucket in Types.Keys.Select(BucketOf))
+        {
+            foreach (var (index, edit) in ElementEdits.Prepend(WithElements).Index())
+            {
+                Guid? id = index % 2 == 0 ? null : Guid.CreateVersion7();
+                await cluster[index % cluster.Count].ChangeAsync(HttpMethod.Post, $"{bucket}/datatypes/{name}", edit, id);
+            }
+        }
     }
 
     /// <summary>The last query continues from a cursor of this version.</summary>

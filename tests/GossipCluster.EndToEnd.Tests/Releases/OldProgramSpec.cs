@@ -45,6 +45,7 @@ public sealed class OldProgramSpec : ClusterTest
             await DocumentSample.CreateTypesAsync(cluster[0]);
             await DocumentSample.WriteAsync(cluster, "early");
             await DocumentSample.WriteAsync(cluster, "late");
+            if (AssemblyName.GetAssemblyName(program).Version >= new Version(0, 6)) await DocumentSample.EditElementsAsync(cluster, "late");
             await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
             await recording.SaveDocumentsAsync(cluster[0], ["early", "late"]);
         }

@@ -55,6 +55,7 @@ public sealed class ReleaseRecorder : ClusterTest
         await data.WriteAsync("early");
         await AtomicSample.WriteAsync(cluster, "early");
         await DocumentSample.WriteAsync(cluster, "early");
+        await DocumentSample.EditElementsAsync(cluster, "early");
         await recording.SaveDeviceAsync(cluster);
         await recording.SaveTokensAsync(cluster[0]);
         await CauseMessagesAsync(cluster);
@@ -67,6 +68,7 @@ public sealed class ReleaseRecorder : ClusterTest
         await data.WriteAsync("late");
         await AtomicSample.WriteAsync(cluster, "late");
         await DocumentSample.WriteAsync(cluster, "late");
+        await DocumentSample.EditElementsAsync(cluster, "late");
         await data.DeleteAsync();
         await BackUpAsync(cluster, backups);
         await BackUpAsync(cluster, [$"{backups}-encrypted", .. recording.EncryptionArguments()]);
