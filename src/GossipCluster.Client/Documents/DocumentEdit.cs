@@ -19,7 +19,7 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
     private int _runs;
     private int _conflicts;
 
-    /// <summary>What a missing document starts as; null if it stays missing.</summary>
+    /// <summary>The initial object for a missing document; null if it stays missing.</summary>
     public T? Initial { get; init; }
 
     private bool HasOwnCondition => options.Write.IfAbsent || options.Write.IfMatch is not null;

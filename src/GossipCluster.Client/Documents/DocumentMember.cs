@@ -8,7 +8,7 @@ using GossipCluster.Client.Edits;
 
 namespace GossipCluster.Client;
 
-/// <summary>What an expression such as <c>order => order.Address.Zip</c> names in a document.</summary>
+/// <summary>The part of a document that an expression such as <c>order => order.Address.Zip</c> names.</summary>
 /// <param name="Pointer">Its place (RFC 6901).</param>
 /// <param name="Contract">How the serializer writes a value in that place.</param>
 /// <param name="Json">The serializer.</param>
@@ -51,7 +51,7 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, Doc
     public static object? ValueOf(Expression value) =>
         Expression.Lambda<Func<object?>>(Expression.Convert(value, typeof(object))).Compile(preferInterpretation: true)();
 
-    /// <summary>What an expression names, if this member is its parameter <paramref name="self"/>; null if that is not stored.</summary>
+    /// <summary>The target of an expression whose parameter <paramref name="self"/> is this member; null if it is not stored.</summary>
     public DocumentMember? Find(Expression? expression, ParameterExpression self) => expression switch
     {
         ParameterExpression parameter when parameter == self => this,

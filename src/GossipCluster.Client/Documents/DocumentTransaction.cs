@@ -29,7 +29,7 @@ public sealed class DocumentTransaction
         Add(new AtomicItem(key, DocumentOperation.Put(_json.WriteAt(key, document))) { IfMatch = ifMatch, TimeToLive = timeToLive });
 
     /// <summary>Changes members of a document. Its guards, and that the document exists, are conditions of the transaction.</summary>
-    /// <remarks>To update stored computed members too, use <c>RunTransactionAsync</c>.</remarks>
+    /// <remarks>Computed members are stored again after the commit. <c>RunTransactionAsync</c> stores them in the commit.</remarks>
     public DocumentTransaction Update<T>(string key, Action<DocumentChange<T>> change, string? ifMatch = null) =>
         Add(new AtomicItem(key) { IfMatch = ifMatch ?? "*" }, DocumentChange<T>.Of(change, _json));
 
@@ -63,7 +63,7 @@ public sealed class DocumentTransaction
     {
         if (_items.Count == 0) return;
 
-        var results = await new TypedBatch(_client, _bucket, [.. _items], idempotencyKey).RunAsync(cancel);
+        var results = await new TypedBatch(_client, _bucket, [.. _items], idempotencyKey).CommitAsync(cancel);
         AssignedNumber.Learn(_numbers, results);
     }
 

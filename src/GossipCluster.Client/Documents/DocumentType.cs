@@ -67,13 +67,16 @@ public sealed partial class DocumentType : BucketType<JsonElement>
             : _client.DeleteWithAsync(new DataKey(_name, bucket, key), options, cancel);
 
     /// <summary>Changes members in one write. It reads the document only if that is not stored as the class writes it.</summary>
+    /// <remarks>If the class has computed members, a read and a second write store them again.</remarks>
     /// <exception cref="GossipClusterException">The document does not exist (404), or a guard or the request has failed.</exception>
     public Task<Written<T>> UpdateAsync<T>(
         string bucket, string key, Action<DocumentChange<T>> change, WriteOptions? options = null, CancellationToken cancel = default)
     {
         var typed = DocumentChange<T>.Of(change, _json);
-        var update = new TypedUpdate(_client, new DataKey(_name, bucket, key), typed, options ?? WriteOptions.None);
-        return ParseAsync<T>(bucket, update.RunAsync(cancel));
+        var address = new DataKey(_name, bucket, key);
+        options ??= WriteOptions.None;
+        var changing = new TypedUpdate(_client, address, typed, options).RunAsync(cancel);
+        return ParseAsync<T>(bucket, new ComputedRefresh(_client, address, typed).AfterAsync(changing, options, cancel));
     }
 
     /// <summary>Adds to an integer of an existing document. All concurrent increments count.</summary>

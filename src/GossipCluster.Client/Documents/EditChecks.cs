@@ -32,6 +32,9 @@ internal sealed class EditChecks(EditMode mode)
             steps.CheckLocally();
         }
 
+        // The document is no array, so this guard holds. But a node of 0.5 refuses its match, and the edit then assigns the value.
+        if (plan.ReplacesNull) steps.ExpectMissing("/~=null");
+        if (plan.ReplacesNull && mode == EditMode.LaterWins) steps.CheckLocally();
         if (mode is EditMode.LaterWins or EditMode.IfUnchanged) return;
 
         var decides = mode == EditMode.Merge || form == StepForm.Older;
@@ -45,12 +48,21 @@ internal sealed class EditChecks(EditMode mode)
             else steps.ExpectHash(place.Pointer, stored.Text());
         }
 
-        if (checks.Count > 0 && _deciding.Count == 0) steps.CheckLocally();
+        var extended = plan.Checks.Where(check => check.Kind == CheckKind.Extended && form != StepForm.Older).Take(Check.CountMax).ToList();
+        foreach (var (list, _, _) in extended) ExpectInTurn(steps, list);
+        if (checks.Count + extended.Count > 0 && _deciding.Count == 0) steps.CheckLocally();
     }
 
     /// <summary>True if this document fails one of the checks for which the last attempt needed a majority.</summary>
     public bool FailsDeciding(JsonElement document) =>
         _deciding.Exists(check => !ValueAt(check.Place.Pointer, document).IsSame(check.Place.Stored));
+
+    /// <summary>Any primary would check the presence alone. The second guard always holds, but sends the edit to the first one.</summary>
+    private static void ExpectInTurn(DocumentSteps steps, Place list)
+    {
+        steps.ExpectPresent(list.Pointer);
+        steps.ExpectMissing($"{list.Pointer}/-");
+    }
 
     private static JsonElement ValueAt(string pointer, JsonElement document) =>
         pointer.Split('/').Skip(1).Aggregate(document, (value, name) => value.Member(EditPointer.Unescape(name)));
@@ -70,7 +82,7 @@ internal sealed class EditChecks(EditMode mode)
         CheckKind.Unchanged => !_copied.Contains(check.Place.Pointer),
         CheckKind.Dictionary => attempt <= DictionaryAttemptsMax,
         CheckKind.Document => attempt <= DocumentAttemptsMax,
-        CheckKind.Present => false,
+        CheckKind.Present or CheckKind.Extended => false,
         _ => true,
     };
 

@@ -1,6 +1,6 @@
 namespace GossipCluster.Client;
 
-/// <summary>What an edit does if another client changes the document between its read and its write.</summary>
+/// <summary>The behavior of an edit if another client changes the document between its read and its write.</summary>
 public enum EditMode
 {
     /// <summary>

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace GossipCluster.Client.Edits;
 
-/// <summary>What a step of an edit does.</summary>
+/// <summary>The kind of a step of an edit.</summary>
 internal enum EditKind
 {
     Put,

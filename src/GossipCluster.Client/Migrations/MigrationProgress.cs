@@ -1,6 +1,6 @@
 namespace GossipCluster.Client;
 
-/// <summary>What one call of a migration has done so far.</summary>
+/// <summary>The progress of one call of a migration.</summary>
 public sealed record MigrationProgress
 {
     /// <summary>The number of keys when the call began.</summary>

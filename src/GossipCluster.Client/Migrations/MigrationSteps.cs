@@ -4,7 +4,7 @@ namespace GossipCluster.Client;
 
 /// <summary>The write that migrates one document.</summary>
 /// <param name="Stored">The document as it was read.</param>
-/// <param name="Difference">What the callback has changed.</param>
+/// <param name="Difference">The changes of the callback.</param>
 /// <param name="Versioned">The new values of the version, and of the members that are computed from it, by their pointers.</param>
 internal sealed record MigrationSteps(JsonObject Stored, DocumentDifference Difference, IReadOnlyDictionary<string, JsonNode?> Versioned)
 {

@@ -25,7 +25,7 @@ public sealed class ObjectTransaction
     /// <summary>In the order in which the callback has asked for them.</summary>
     internal IReadOnlyList<AssignedNumber> Numbers => _numbers;
 
-    /// <summary>Reads a document. What you change in the object is committed. A second read returns the same object.</summary>
+    /// <summary>Reads a document. Your changes of the object are committed. A second read returns the same object.</summary>
     /// <returns>Null if there is no such document.</returns>
     /// <exception cref="JsonException">The document does not fit the class.</exception>
     public async Task<T?> ReadAsync<T>(string key)

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace GossipCluster.Client;
 
-/// <summary>What one run of a transaction has read from a key, and what it has done to it.</summary>
+/// <summary>The read and the changes of one key in one run of a transaction.</summary>
 internal sealed class TransactionEntry(string key, string place, DocumentJson json)
 {
     // The class as which the stored document was read, and how to compare an object with it. Null after a delete.

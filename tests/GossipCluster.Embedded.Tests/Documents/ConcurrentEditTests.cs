@@ -37,9 +37,13 @@ public sealed partial class ConcurrentEditTests : IDisposable
     {
         await AssertSerialAsync(mode, job => job.Price = new(16_000, "JPY"), job => job.Price = new(120, "EUR"));
         await AssertSerialAsync(mode, job => job.Tasks[0].Done = true, job => job.Tasks[1].Done = true);
+        await AssertSerialAsync(mode, job => job.Shelves.Remove("a"), job => job.Shelves.GetValueOrDefault("a")?.Add(2));
+        await AssertSerialAsync(mode, job => job.Tips ??= 1, job => job.Tips ??= 2);
         Action<Job>[] twice =
         [
             job => job.Tasks.RemoveAt(0),
+            job => job.Shelves["a"].Add(2),
+            job => (job.Extras ??= []).Add(1),
             job => job.Labels.Add("a/~é"),
             job => job.Counts["a"] = job.Counts.GetValueOrDefault("a") + 1,
             job => job.Tasks.Add(new() { Id = job.Tasks.Count + 1 }),
@@ -51,6 +55,8 @@ public sealed partial class ConcurrentEditTests : IDisposable
     public async Task Without_checks_sums_and_elements_still_merge()
     {
         await AssertSerialAsync(EditMode.LaterWins, job => job.Hours += 1.5m, job => job.Hours += 2);
+        await AssertSerialAsync(EditMode.LaterWins, job => job.Tips = 1.5m, job => job.Tips = (job.Tips ?? 0) + 2);
+        await AssertSerialAsync(EditMode.LaterWins, job => job.Extras = [1], job => (job.Extras ??= []).Add(2));
         await AssertSerialAsync(EditMode.LaterWins, job => job.Tasks[0].Done = true, job => job.Tasks.Reverse());
         await AssertSerialAsync(EditMode.LaterWins, job => job.Tasks[0].Notes.Add("leak"), job => job.Tasks.RemoveAt(1));
     }
@@ -142,6 +148,10 @@ public sealed partial class ConcurrentEditTests : IDisposable
         [Sum]
         public decimal Hours { get; set; }
 
+        [Sum]
+        public decimal? Tips { get; set; }
+        public List<int>? Extras { get; set; }
+        public Dictionary<string, List<int>> Shelves { get; set; } = new(StringComparer.Ordinal) { ["a"] = [1] };
         public Money Price { get; set; } = new(100, "EUR");
 
         public List<JobTask> Tasks { get; set; } = [new() { Id = 1 }, new() { Id = 2 }];

@@ -177,6 +177,32 @@ public sealed partial class TypedChangeTests : IDisposable
         Assert.Equal(counts.Count, (await Documents.ReadAsync<Item>("b", "k", cancel: Cancel)).Value!.Counts.Count);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Concurrent_changes_leave_computed_members_up_to_date(bool isTransaction)
+    {
+        var documents = isTransaction ? await AtomicAsync() : Documents;
+        await PutAsync(documents, "{'net':0,'gross':0,'unknown':1}");
+
+        await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => isTransaction
+            ? documents.Transaction("b").Update<Bill>("k", change => change.Increment(bill => bill.Net)).CommitAsync(cancel: Cancel)
+            : documents.IncrementAsync<Bill>("b", "k", bill => bill.Net, cancel: Cancel)));
+
+        await AssertStoredAsync(documents, "{'net':10,'gross':20,'unknown':1}");
+    }
+
+    [Fact]
+    public async Task The_tag_of_a_change_includes_its_computed_members()
+    {
+        await PutAsync(Documents, "{'net':0,'gross':0}");
+
+        var written = await Documents.IncrementAsync<Bill>("b", "k", bill => bill.Net, 1, new() { ReturnBody = true }, Cancel);
+
+        await AssertStoredAsync(Documents, "{'net':1,'gross':2}");
+        Assert.Equal((await Documents.ReadAsync("b", "k", cancel: Cancel)).ETag, written.ETag);
+    }
+
     public void Dispose() => _node.Dispose();
 
     private static JsonElement Parse(string json) => JsonElement.Parse(json.Replace('\'', '"'));
@@ -197,6 +223,11 @@ public sealed partial class TypedChangeTests : IDisposable
 
     private sealed record Row(int Id, int Count = 1, List<string>? Notes = null);
 
+    private sealed record Bill(int Net, int Factor = 2)
+    {
+        public int Gross => Net * Factor;
+    }
+
     private sealed class Item
     {
         public int Stock { get; set; } = 10;
@@ -215,5 +246,6 @@ public sealed partial class TypedChangeTests : IDisposable
     }
 
     [JsonSerializable(typeof(Item)), JsonSerializable(typeof(JsonElement)), JsonSerializable(typeof(JsonObject))]
+    [JsonSerializable(typeof(Bill))]
     private sealed partial class ItemJson : JsonSerializerContext;
 }

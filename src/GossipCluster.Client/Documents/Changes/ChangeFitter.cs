@@ -16,7 +16,7 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
     private readonly ClassView _view = new(json);
     private readonly OrderedDictionary<string, Fix> _fixes = new(StringComparer.Ordinal);
 
-    // What earlier changes of the same transaction have stored, and where they have left a value that only the node knows.
+    // The values that earlier changes of the transaction have stored, and the places whose new value only the node knows.
     private readonly Dictionary<string, JsonNode?> _earlier = new(StringComparer.Ordinal);
     private readonly List<string> _changed = [];
     private bool _replacesNull;

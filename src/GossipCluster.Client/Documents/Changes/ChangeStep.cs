@@ -5,9 +5,9 @@ using GossipCluster.Client.Edits;
 namespace GossipCluster.Client;
 
 /// <summary>One call on a <see cref="DocumentChange{T}"/>, in the terms of the class.</summary>
-/// <param name="Kind">What it does.</param>
+/// <param name="Kind">The kind of the step.</param>
 /// <param name="Target">The member. For an append, insert or move, that is the collection.</param>
-/// <param name="Value">What is set, added or expected.</param>
+/// <param name="Value">The value that is set, added or expected.</param>
 internal sealed record ChangeStep(EditKind Kind, DocumentMember Target, JsonNode? Value = null)
 {
     public decimal By { get; init; }

@@ -33,7 +33,7 @@ internal sealed class ClassView(DocumentJson json)
         return json.Write(value, contract, string.Empty);
     }) ?? stored?.DeepClone();
 
-    /// <summary>What a member of a stored object reads as. Returns false if the object is of another class, or that is unknown.</summary>
+    /// <summary>Reads a member of a stored object. Returns false if the object is of another class, or that is unknown.</summary>
     public bool TryRead(JsonObject owner, Type declared, StoredMember member, out JsonNode? value)
     {
         value = null;

@@ -11,6 +11,15 @@ internal sealed class TypedBatch(
 {
     protected override bool NeedsRead => items.Any(one => one.Change is { NeedsRead: true });
 
+    public async Task<IReadOnlyList<Datum<JsonElement>>> CommitAsync(CancellationToken cancel)
+    {
+        var results = await RunAsync(cancel);
+        var refreshes = items.Where(one => one.Change is not null)
+            .Select(one => new ComputedRefresh(Client, bucket with { Key = one.Item.Key }, one.Change!));
+        await Task.WhenAll(refreshes.Select(refresh => refresh.AfterTransactionAsync(cancel)));
+        return results;
+    }
+
     protected override Task<IReadOnlyList<Datum<JsonElement>>> SendOptimisticAsync(CancellationToken cancel) =>
         SendAsync([.. items.Select(one => With(one.Item, one.Change?.Optimistic(replaces: false)))], Id, cancel);
 

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 
 namespace GossipCluster.Client;
 
-/// <summary>What the serializer's contracts do not say about a class. Native AOT can hide any of it.</summary>
+/// <summary>Facts about a class that the serializer's contracts lack. Native AOT can hide any of them.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = MayBeTrimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2067", Justification = MayBeTrimmed)]
 [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = MayBeTrimmed)]

@@ -37,7 +37,7 @@ internal sealed class ClassSamples
     /// <summary>A new object; null if the class cannot be created, or refuses the arguments.</summary>
     public object? Create() => SampleValues.Seeds.Select(seed => Create(_ => seed)).FirstOrDefault(sample => sample is not null);
 
-    /// <summary>What a member of one new object starts as.</summary>
+    /// <summary>The initial value of a member in one new object.</summary>
     public bool TryGetInitial(Func<object, object?> member, out object? value)
     {
         var found = _first.Value is { } sample ? OrNull(() => Tuple.Create(member(sample))) : null;

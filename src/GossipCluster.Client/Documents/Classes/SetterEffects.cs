@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client;
@@ -11,11 +12,13 @@ namespace GossipCluster.Client;
 internal sealed class SetterEffects
 {
     private readonly ConditionalWeakTable<object, List<Assignment>> _reads = [];
+    private readonly ConditionalWeakTable<object, List<StoredElements>> _collections = [];
 
     /// <summary>Changes a contract for reading, if its class has a setter with logic.</summary>
     public static void Undo(JsonTypeInfo contract, StoredClass stored)
     {
-        if (contract.Type.IsValueType || !Array.Exists(stored.Members, HasLogic)) return;
+        if (contract.Type.IsValueType && ClassReflection.IsOfFramework(contract.Type)) return;
+        if (!Array.Exists(stored.Members, HasLogic)) return;
 
         // A property without a getter exists to change other members, as a former name does.
         if (stored.Contract.Properties.Any(property => property is { Get: null, Set: not null })) return;
@@ -23,8 +26,17 @@ internal sealed class SetterEffects
         var effects = new SetterEffects();
         foreach (var property in contract.Properties)
         {
-            if (property is not { Get: not null, Set: { } setter }) continue;
+            if (property.Set is not { } setter) continue;
             if (stored.Find(property.Name) is not { IsParameter: false } member) continue;
+
+            if (member is { IsCollection: true, IsComputed: false })
+            {
+                var reader = new MemberReader(member, contract.Options);
+                property.Set = (owner, value) => effects.AssignCollection(owner, member, reader, setter, value);
+                continue;
+            }
+
+            if (property.Get is null) continue;
 
             // Such a property may copy its object, so a comparison says nothing.
             if (HasLogic(member) && !ClassReflection.IsScalar(property.PropertyType)) continue;
@@ -43,7 +55,24 @@ internal sealed class SetterEffects
         assignment.Attempt(owner);
     }
 
+    /// <summary>The value is a <see cref="JsonElement"/> if the <see cref="MemberReader"/> fills the collection.</summary>
+    private void AssignCollection(object owner, StoredMember member, MemberReader reader, Action<object, object?> setter, object? value)
+    {
+        if (value is JsonElement || HasLogic(member)) setter(owner, value);
+        else Assign(owner, new Assignment(member, setter, value));
+
+        if ((value is JsonElement ? member.Holder(owner) : value) is not { } collection) return;
+
+        _collections.GetOrAdd(owner, static _ => []).Add(new(member, reader, collection) { MayBeNormalized = HasLogic(member) });
+    }
+
     private void Settle(object owner)
+    {
+        SettleAssignments(owner);
+        if (_collections.Remove(owner, out var collections)) collections.ForEach(elements => elements.Restore(owner));
+    }
+
+    private void SettleAssignments(object owner)
     {
         if (!_reads.Remove(owner, out var assignments)) return;
 
@@ -59,6 +88,7 @@ internal sealed class SetterEffects
     private sealed class Assignment(StoredMember member, Action<object, object?> setter, object? value)
     {
         private bool _isAccepted;
+        private bool _isConverted;
 
         public bool Holds(object owner) => _isAccepted && Equals(ClassSamples.OrNull(() => member.Property.Get!(owner)), value);
 
@@ -68,6 +98,8 @@ internal sealed class SetterEffects
             {
                 setter(owner, value);
                 _isAccepted = true;
+                _isConverted = !Holds(owner) && ConvertingSetters.ConvertsAgain(member, owner, setter);
+                if (_isConverted) ConvertingSetters.Bypass(member, owner, value);
             }
             catch (Exception refused) when (refused is not OutOfMemoryException)
             {
@@ -79,6 +111,10 @@ internal sealed class SetterEffects
         public void RequireAccepted(object owner)
         {
             if (!_isAccepted) setter(owner, value);
+            if (!_isConverted || Holds(owner) || !ConvertingSetters.MustBeExact(member)) return;
+
+            throw new NotSupportedException(
+                $"{member} cannot be read back, because its setter converts the value again. Convert it before you assign it.");
         }
     }
 }

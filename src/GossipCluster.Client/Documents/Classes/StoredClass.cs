@@ -52,7 +52,7 @@ internal sealed class StoredClass
     /// <summary>A constructor without parameters that replaces the serializer's choice.</summary>
     public ConstructorInfo? BetterConstructor { get; }
 
-    /// <summary>What missing members read as, where that is always the same.</summary>
+    /// <summary>The values of missing members, where these are always the same.</summary>
     public IReadOnlyDictionary<string, JsonNode?> Constants => _constants.Value;
 
     public StringComparer Names => Contract.Options.PropertyNameCaseInsensitive ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;

@@ -83,7 +83,7 @@ internal sealed class StoredMember
         ?? Owner.Contract.PreferredPropertyObjectCreationHandling
         ?? Contract.Options.PreferredObjectCreationHandling);
 
-    /// <summary>What holds the value. For a view, that is the private collection.</summary>
+    /// <summary>The holder of the value. For a view, that is the private collection.</summary>
     public object? Holder(object owner)
     {
         if (Field is not null) return Field.GetValue(owner);

@@ -23,6 +23,9 @@ internal enum CheckKind
 
     /// <summary>The callback has removed this element. It must still exist, with any value.</summary>
     Present,
+
+    /// <summary>The callback has appended to this list. It must still exist, or the append would create it again.</summary>
+    Extended,
 }
 
 /// <summary>A place that must still have what the edit has read.</summary>

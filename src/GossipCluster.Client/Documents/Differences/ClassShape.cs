@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client.Differences;
 
-/// <summary>What a difference needs to know about a type. It is worked out once for each contract.</summary>
+/// <summary>The facts about a type that a difference needs. They are worked out once for each contract.</summary>
 internal sealed class ClassShape
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, ClassShape> Known = [];

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Text.Json;
+using GossipCluster.Client.Edits;
 
 namespace GossipCluster.Client.Differences;
 
@@ -16,6 +17,18 @@ internal sealed partial class Comparison
 
     private static bool IsAppended(Snapshot before, Snapshot after) => after.Elements.Length > before.Elements.Length
         && before.Elements.Zip(after.Elements).All(pair => pair.First.IsSame(pair.Second));
+
+    private static bool CanAppend(Snapshot before, Snapshot after)
+    {
+        var isTooLong = after.Elements.Length - before.Elements.Length > AppendsMax;
+        var isFirstVector = before.Elements is [] && after is { Instance: double[] or float[], Elements.Length: > 1 };
+        return !(after.IsWhole || after.IsSingle || isTooLong || isFirstVector);
+    }
+
+    /// <summary>True for a stored list that an edit can remove: an entry of a dictionary, or a member whose null is left out.</summary>
+    private static bool IsRemovable(Place place, Snapshot list) =>
+        !place.Stored.IsMissing() && !ElementMatch.IsToken(place.Pointer.AsSpan(place.Pointer.LastIndexOf('/') + 1))
+        && list.Member?.OmitsNull != false;
 
     private static bool RewritesList(Snapshot before, Snapshot after) => !before.IsSame(after) && before.Kind switch
     {
@@ -40,11 +53,10 @@ internal sealed partial class Comparison
         var isOneValue = after.IsWhole || after.IsSingle;
         if (IsAppended(before, after))
         {
-            var isTooLong = after.Elements.Length - before.Elements.Length > AppendsMax;
-            var isFirstVector = before.Elements is [] && after is { Instance: double[] or float[], Elements.Length: > 1 };
-            if (IsOlder || !(isOneValue || isTooLong || isFirstVector))
+            if (IsOlder || CanAppend(before, after))
             {
                 if (!BuildsOn(before, after)) plan.Check(place, CheckKind.Value);
+                if (IsRemovable(place, before)) plan.Check(place, CheckKind.Extended);
                 AppendTo(place, before, after);
                 return;
             }

@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace GossipCluster.Client.Differences;
 
-/// <content>What an edit writes although its callback has not changed it: defaults, and computed members that are stale.</content>
+/// <content>Values that an edit writes without a change by its callback: defaults, and computed members that are stale.</content>
 internal sealed partial class Comparison
 {
     // Later edits do the rest.
@@ -21,8 +21,13 @@ internal sealed partial class Comparison
 
     private static bool HasComputed(Snapshot value) => value.Shape?.HasComputed == true || value.Parts.Any(HasComputed);
 
-    private static bool IsSafeDefault(Place owner, string name, Snapshot value) =>
-        !(owner.IsRoot && IsVersion(name, value)) && value.Member?.IsConstantDefault(value.Json) == true;
+    private static bool HasEntries(Snapshot value) =>
+        value.Kind == JsonValueKind.Object && value.Parts.Any(part => !value.IsSingle || HasEntries(part));
+
+    /// <summary>The default of a dictionary would bring back an entry that the other side of a split has removed.</summary>
+    private bool IsSafeDefault(Place owner, string name, Snapshot value) =>
+        !(owner.IsRoot && IsVersion(name, value)) && value.Member?.IsConstantDefault(value.Json) == true
+        && route != EditRoute.Refresh && !(route == EditRoute.Direct && HasEntries(value));
 
     /// <summary>With the version of new documents, an old one would look as if it were migrated.</summary>
     private static bool IsVersion(string name, Snapshot value) => name.EndsWith("version", StringComparison.OrdinalIgnoreCase)

@@ -11,6 +11,9 @@ internal enum EditRoute
     Transaction,
     Migration,
     Device,
+
+    /// <summary>It only stores computed members: see <see cref="ComputedRefresh"/>.</summary>
+    Refresh,
 }
 
 /// <summary>Walks an object before and after its callback, beside the stored document, and plans the steps and their checks.</summary>
@@ -37,6 +40,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     /// <summary>For values that differ.</summary>
     private void CompareValues(Place place, Snapshot before, Snapshot after)
     {
+        if (TryAddToNull(place, before, after)) return;
         if ((before.IsSum || after.IsSum) && !HasOlderRules && TryIncrement(place, before, after)) return;
 
         var start = plan.Now;
@@ -126,9 +130,6 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     {
         if (HasEntries(initial)) plan.Check(missing, CheckKind.Value);
         return plan.Default(missing, initial.Json);
-
-        static bool HasEntries(Snapshot value) =>
-            value.Kind == JsonValueKind.Object && value.Parts.Any(part => !value.IsSingle || HasEntries(part));
     }
 
     private void CheckAssigned(Place place, StoredMembers stored, Snapshot before, Snapshot after)
@@ -156,13 +157,34 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
             .Select(member => KeyValuePair.Create(member.Key, member.Value.Json.ToNode())));
         if (!IsOlder && added.Shape is { IsClass: true } shape)
         {
-            // What the class starts with must count only once.
+            // The initial values of the class must count only once.
             var constants = shape.Json.ConstantsOf(shape.Contract.Type).Where(constant => constant.Value is not null);
             foreach (var (name, value) in constants.Where(constant => !added[constant.Key].IsNothing)) members[name] = value!.DeepClone();
         }
 
         var empty = new Snapshot(members.ToElement(), instance: null, added.Shape);
         CompareMembers(plan.Default(place, empty.Json) with { IsGuarded = false, IsInNewContainer = true }, empty, added);
+    }
+
+    /// <summary>A sum or list that starts from a default merges with the one that the other side of a split starts.</summary>
+    private bool TryAddToNull(Place place, Snapshot before, Snapshot after)
+    {
+        var isStoredNull = place.Value.ValueKind == JsonValueKind.Null && before.IsNothing && after.Member is not null;
+        if (!isStoredNull || after.IsNothing || route != EditRoute.Direct || IsOlder) return false;
+
+        if (after.IsSum && Sums.AmountOf(place with { Value = default }, before, after) is { } amount)
+        {
+            plan.Check(place, CheckKind.Value);
+            plan.Increment(plan.DefaultOverNull(place, "0"), amount);
+            return true;
+        }
+
+        if (after.Elements is [] || !CanAppend(before, after)) return false;
+
+        plan.Check(place, CheckKind.Deciding);
+        plan.DefaultOverNull(place, "[]");
+        foreach (var element in after.Elements) plan.Append(place, element.Json);
+        return true;
     }
 
     private bool TryIncrement(Place place, Snapshot before, Snapshot after)

@@ -20,13 +20,16 @@ internal sealed class EditPlan(Place root)
 
     public IReadOnlyList<Check> Checks => _checks;
 
-    /// <summary>What the plan has so far.</summary>
+    /// <summary>The size of the plan so far.</summary>
     public Totals Now => _totals with { Steps = _steps.Count, Checks = _checks.Count };
 
     public bool IsLarge => _totals.Names > NamesMax || _totals.PointerBytes > PointerBytesMax;
 
     /// <summary>True if the steps would create the document again after a concurrent delete.</summary>
     public bool ReplacesRoot { get; private set; }
+
+    /// <summary>True if a default must replace a null. A node of 0.5 can read such steps, but does not do that.</summary>
+    public bool ReplacesNull { get; private set; }
 
     /// <summary>The steps without their checks.</summary>
     public DocumentSteps ToSteps()
@@ -43,6 +46,13 @@ internal sealed class EditPlan(Place root)
     {
         Add(place.Pointer, steps => steps.Default(place.Pointer, value.ToNode()));
         return place with { Value = value, IsDefault = true };
+    }
+
+    /// <summary>For the 0 before an increment, and the [] before an append.</summary>
+    public Place DefaultOverNull(Place place, string json)
+    {
+        ReplacesNull = true;
+        return Default(place, JsonElement.Parse(json));
     }
 
     public void SetComputed(Place place, JsonElement value) => Add(place.Pointer, steps => steps.Set(place.Pointer, value.ToNode()));

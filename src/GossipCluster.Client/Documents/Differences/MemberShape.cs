@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client.Differences;
@@ -34,6 +35,9 @@ internal sealed class MemberShape
     public bool IsEnum => (Nullable.GetUnderlyingType(_property.PropertyType) ?? _property.PropertyType).IsEnum;
 
     public bool IsNullable => _property.IsGetNullable;
+
+    public bool OmitsNull =>
+        IsNullable && (_property.ShouldSerialize is not null || _property.Options.DefaultIgnoreCondition != JsonIgnoreCondition.Never);
 
     /// <summary>Null if the member has a converter of its own, so that its type says nothing about its JSON.</summary>
     public ClassShape? Declared => _declared ??= _property.CustomConverter is null ? _owner.Find(_property.PropertyType) : null;

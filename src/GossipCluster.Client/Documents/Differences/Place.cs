@@ -5,7 +5,7 @@ namespace GossipCluster.Client.Differences;
 
 /// <summary>A place in a document.</summary>
 /// <param name="Pointer">Its pointer, with the names as they are stored.</param>
-/// <param name="Value">What the steps of the edit find there. It can be missing.</param>
+/// <param name="Value">The value that the steps of the edit find there. It can be missing.</param>
 internal readonly record struct Place(string Pointer, JsonElement Value)
 {
     /// <summary>True if the value is not stored yet, but comes from a default in this edit.</summary>
@@ -23,7 +23,7 @@ internal readonly record struct Place(string Pointer, JsonElement Value)
 
     public bool IsInElement => ElementMatch.IsIn(Pointer);
 
-    /// <summary>What a guard finds there. Guards run before defaults.</summary>
+    /// <summary>The value that a guard finds there. Guards run before defaults.</summary>
     public JsonElement Stored => IsDefault ? default : Value;
 
     public bool CanHave(JsonValueKind kind) => Value.IsMissing() || Value.ValueKind == kind;

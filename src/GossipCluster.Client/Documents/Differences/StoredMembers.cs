@@ -11,7 +11,7 @@ internal sealed class StoredMembers
     private readonly ILookup<string, string>? _spellings;
 
     /// <param name="stored">The stored object.</param>
-    /// <param name="read">What the class has made of it.</param>
+    /// <param name="read">The same object as its class reads it.</param>
     public StoredMembers(JsonElement stored, Snapshot read)
     {
         _read = read;

@@ -78,7 +78,7 @@ public sealed class ComparisonTests
     [Fact]
     public void A_sum_that_no_increment_gives_is_assigned()
     {
-        Assert.Equal("set:{/hours:1},expect:{/hours:null},local:true", Sent("{'hours':null}", job => job.Hours = 1));
+        Assert.Equal("set:{/hours:1},expect:{/hours:null}", Uploaded("{'hours':null}", job => job.Hours = 1));
         Assert.Equal("set:{/hours:79228162514264337593543950335}", Steps("{'hours':1}", job => job.Hours = decimal.MaxValue));
     }
 
@@ -164,6 +164,15 @@ public sealed class ComparisonTests
 
         Assert.StartsWith("/time has [Sum]", refused.Message, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_sum_in_place_of_a_null_starts_from_a_default() => Assert.Equal(
+        "default:{/hours:0},increment:{/hours:1},expect_missing:[/~=null],expect:{/hours:null},local:true",
+        Sent("{'hours':null}", job => job.Hours = 1));
+
+    [Fact]
+    public void An_edit_of_another_member_does_not_store_the_entries_of_a_default() =>
+        Assert.Equal("set:{/version:2},expect:{/version:1},local:true", SentFor("{'version':1}", pantry => pantry.Version++));
 
     private static string SentFor(string stored, Action<Pantry> edit) => Sent(Edit(stored, ObjectEdit.InPlace(edit)));
 }
