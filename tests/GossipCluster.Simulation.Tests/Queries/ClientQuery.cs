@@ -21,6 +21,9 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
     /// <summary>What the reads of candidates have shown.</summary>
     public Dictionary<Key, DataValue?> Read { get; } = [];
 
+    /// <summary>The keys that were read only for their large values. Their positions come from the search.</summary>
+    public HashSet<Key> ReadAfterSearch { get; } = [];
+
     public void Advance()
     {
         if (at.Incarnation != _incarnation) return;
@@ -89,6 +92,7 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
         void Receive(int place, Findings findings)
         {
             results.Add(place, findings);
+            ReadAfterSearch.UnionWith(findings.Rows.Where(row => row.Json.IsEmpty).Select(row => row.Key));
             if (results.Count < step.Orders.Count) return;
             _page.Strategy.Searched([.. results.Values]);
             Advance();

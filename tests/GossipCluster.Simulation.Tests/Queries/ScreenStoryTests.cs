@@ -98,6 +98,19 @@ public sealed class ScreenStoryTests
         Assert.IsType<QueryReply.Page>(Ask(query));
     }
 
+    [Fact]
+    public void A_large_value_is_fetched_only_once_it_is_on_the_page()
+    {
+        Declare();
+        Write(A, Put($"{{'a':1,'text':'{new string('x', 300_000)}'}}"));
+
+        var client = Begin(QueryOf(ScreenKind.Pair) with { BytesMax = 1000 });
+        _story.SettleUntil(() => client.Reply is not null);
+
+        Assert.Equal([Ticket], client.ReadAfterSearch);
+        Assert.NotNull(Assert.Single(Assert.IsType<QueryReply.Page>(client.Reply).Matches).Value);
+    }
+
     private static Query QueryOf(ScreenKind kind) => new Screen(kind, 1, 1, IsDescending: false).QueryOf(Ticket, new ReadQuorum(3, 2, 0));
 
     private void Declare(QueryMutant mutant = QueryMutant.None)

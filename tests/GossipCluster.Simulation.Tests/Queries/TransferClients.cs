@@ -13,7 +13,7 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 
-/// <summary>Each transaction moves an amount between two accounts and records that in a new document. Queries must show one moment.</summary>
+/// <summary>Each transaction moves an amount between two accounts and records that in a new document.</summary>
 internal sealed class TransferClients(Random random, QueryMutant mutant = QueryMutant.None) : IDecidingClients
 {
     public static readonly Promise ShowOneMoment = new("a page or a total shows one present moment", _ => true);

@@ -5,11 +5,12 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>Reads a document with only some of its top members. Other members can appear too, without their edits.</summary>
+/// <summary>Reads a document with only some of its members. Other members can appear too, without their edits.</summary>
 internal sealed class DocumentExcerpts(IEnumerable<IndexedMember> members) : ExcerptReader
 {
-    private readonly byte[][] _fields =
-        [.. new SortedSet<byte[]>(members.Select(member => IndexedItems.FieldOf(member.Names[0])), IndexPosition.Ascending)];
+    private const int DepthMax = 16;
+
+    private readonly Wanted[] _top = Wanted.At(depth: 0, members);
 
     public override async Sliced<Excerpt> Read(ItemTree tree, ReplicaTable table, long now, Slicer slicer)
     {
@@ -27,13 +28,53 @@ internal sealed class DocumentExcerpts(IEnumerable<IndexedMember> members) : Exc
         byte[] root = [tree.RootByte];
         yield return DocumentPath.VersionsAt(root);
 
-        foreach (var field in _fields) yield return [.. root, .. field];
+        foreach (var place in PlacesBelow(tree, root, _top)) yield return place;
         if (found.Document.AsText.Base is not { IsWholeObject: true }) yield break;
 
         foreach (var part in DocumentPath.EditedParts(tree, root))
         {
-            foreach (var field in _fields) yield return [.. part, .. field];
+            foreach (var member in _top) yield return [.. part, .. member.Field];
         }
+    }
+
+    private static IEnumerable<byte[]> PlacesBelow(ItemTree tree, byte[] parent, Wanted[] wanted)
+    {
+        foreach (var (field, inner) in wanted)
+        {
+            byte[] place = [.. parent, .. field];
+            if (inner is null || !IsOnlyObject(tree, place))
+            {
+                yield return place;
+                continue;
+            }
+
+            yield return DocumentPath.VersionsAt(place);
+            foreach (var below in PlacesBelow(tree, place, inner)) yield return below;
+        }
+    }
+
+    /// <summary>True if the member can be nothing but an object whose members have their own items.</summary>
+    private static bool IsOnlyObject(ItemTree tree, byte[] place)
+    {
+        foreach (ref readonly var item in tree.Below(place))
+        {
+            var node = item.Path[place.Length];
+            if (node > ItemPath.Value) return DocumentPath.EndOfMember(item.Path, place.Length) > 0;
+            if (node == ItemPath.Value && !new DocumentItem(item.Payload).IsMarker) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>A member, and those of its own members that are wanted; null for all.</summary>
+    private sealed record Wanted(byte[] Field, Wanted[]? Inner)
+    {
+        public static Wanted[] At(int depth, IEnumerable<IndexedMember> members) =>
+        [
+            .. from alike in members.GroupBy(member => (ReadOnlyMemory<byte>)member.Names[depth], ElementList.ByContent)
+               let isWhole = alike.Any(member => member.Names.ElementAtOrDefault(depth + 1) is null or [(byte)'*'])
+               select new Wanted(IndexedItems.FieldOf(alike.Key.ToArray()), isWhole || depth == DepthMax ? null : At(depth + 1, alike)),
+        ];
     }
 
     private sealed class Found

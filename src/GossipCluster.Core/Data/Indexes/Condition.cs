@@ -12,6 +12,16 @@ internal abstract record Condition
     /// <summary>The conditions that must all hold.</summary>
     public IReadOnlyList<Condition> Terms => this is All all ? all.Parts : [this];
 
+    /// <summary>How often it reads a member at most.</summary>
+    public int Weight => this switch
+    {
+        All all => Math.Max(1, all.Parts.Sum(part => part.Weight)),
+        Either either => Math.Max(1, either.Parts.Sum(part => part.Weight)),
+        Not not => not.Inner.Weight,
+        AnyElement any => any.Inner.Weight,
+        _ => 1,
+    };
+
     /// <summary>The members that it reads.</summary>
     public abstract IEnumerable<IndexedMember> Members { get; }
 
@@ -32,7 +42,8 @@ internal abstract record Condition
         (All all, _) => all.Parts.Any(part => part.Implies(other)),
         (_, Test test) => Needs.Any(need => need.Operand.IsSameAs(test.Operand) && need.Values.IsSubsetOf(test.Values)),
         (Not own, Not not) => not.Inner.Implies(own.Inner),
-        (AnyElement { HoldsIfMissing: false } own, AnyElement any) => own.List.Identity == any.List.Identity && own.Inner.Implies(any.Inner),
+        (AnyElement { HoldsIfMissing: false } own, AnyElement any) =>
+            own.List.Identity == any.List.Identity && own.Inner.Implies(any.Inner),
         _ => false,
     };
 

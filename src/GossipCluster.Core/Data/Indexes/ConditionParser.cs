@@ -87,8 +87,15 @@ internal sealed class ConditionParser
 
     /// <param name="json">The condition.</param>
     /// <param name="list">The array whose elements it tests; null if it tests the document.</param>
-    private Condition Read(JsonElement json, IndexedMember? list) =>
-        AllOf(QueryJson.MembersOf(json, "a condition").Select(member => Read(member, list)));
+    private Condition Read(JsonElement json, IndexedMember? list)
+    {
+        var countBefore = _testCount;
+        var condition = AllOf(QueryJson.MembersOf(json, "a condition").Select(member => Read(member, list)));
+
+        // An empty condition takes time too.
+        if (_testCount == countBefore) CountTest();
+        return condition;
+    }
 
     private Condition Read(JsonProperty member, IndexedMember? list) => member.Name switch
     {

@@ -123,7 +123,7 @@ internal sealed class IndexShape
     /// <summary>Appends each field to each start. Returns null if the result would be too large.</summary>
     private static List<byte[]>? Combine(List<byte[]>? starts, List<byte[]> fields)
     {
-        if (starts is null) return null;
+        if (starts is null || fields.Count > MemberItems.ValuesMax) return null;
         if (starts is [var start] && fields is [var field]) return [[.. start, .. field]];
 
         var distinct = new SortedSet<byte[]>(fields, IndexPosition.Ascending);

@@ -43,7 +43,7 @@ internal static class IndexValue
     /// <summary>The part of a value that an entry keeps.</summary>
     public static ReadOnlySpan<byte> Kept(ReadOnlySpan<byte> value) => value[..Math.Min(value.Length, KeptBytesMax)];
 
-    /// <summary>Adds the value of a text, or those of its elements. An empty text is a missing member.</summary>
+    /// <summary>Adds the value of a text, or those of its elements. An empty text is a missing member. Stops at too many.</summary>
     public static void AddAll(ReadOnlySpan<byte> text, List<byte[]> values)
     {
         if (text.IsEmpty)
@@ -100,7 +100,7 @@ internal static class IndexValue
     private static void AddElements(ref Utf8JsonReader json, List<byte[]> values)
     {
         var countBefore = values.Count;
-        while (json.Read() && json.TokenType != JsonTokenType.EndArray)
+        while (values.Count <= MemberItems.ValuesMax && json.Read() && json.TokenType != JsonTokenType.EndArray)
         {
             Add(ref json, values);
             json.Skip();

@@ -14,8 +14,11 @@ internal sealed class IndexedMember
 
     private readonly string[] _steps;
 
+    /// <exception cref="FormatException">The pointer is too long.</exception>
     public IndexedMember(string pointer)
     {
+        if (pointer.Length > IndexList.NameBytesMax) throw new FormatException($"a pointer has more than {IndexList.NameBytesMax} bytes");
+
         _steps = pointer.Split('/')[1..];
         Pointer = pointer;
         Names = Array.ConvertAll(_steps, Unescaped);
@@ -73,13 +76,13 @@ internal sealed class IndexedMember
 
     private void Collect(ReadOnlyMemory<byte> json, int depth, List<ReadOnlyMemory<byte>> texts)
     {
-        for (; depth < Names.Length && !IsArray(json); depth++)
+        for (; depth < Names.Length && !json.IsEmpty && !IsArray(json); depth++)
         {
             var member = MemberOf(json, Names[depth]);
             if (!member.IsEmpty || !IsOptional(depth)) json = member;
         }
 
-        if (depth == Names.Length) texts.Add(json);
+        if (depth == Names.Length || json.IsEmpty) texts.Add(json);
         else CollectFrom(ElementsOf(json), depth, texts);
     }
 

@@ -70,7 +70,10 @@ internal sealed class TupleFinder(IndexShape shape, ReplicaTable table, IndexRul
             foreach (var tuple in tuples) all.Add(tuple);
         }
 
-        foreach (var value in MemberItems.StoredValuesIn(texts.Versions))
+        var versions = MemberItems.StoredValuesIn(texts.Versions);
+        if (versions.Count > MemberItems.ValuesMax) return tooMany;
+
+        foreach (var value in versions)
         {
             if (value[0] >= IndexValue.Null) all.Add(shape.Parts[0].FieldOf(value));
         }

@@ -19,10 +19,17 @@ internal enum SearchOutcome
 
     /// <summary>The summed member of the only row is no number.</summary>
     NotANumber,
+
+    /// <summary>The only row is too large for so many tests.</summary>
+    TooManyTests,
 }
 
 /// <summary>A match. Its JSON is empty if the query wants only keys.</summary>
-internal readonly record struct FoundRow(byte[] Position, Key Key, ReadOnlyMemory<byte> Json);
+internal readonly record struct FoundRow(byte[] Position, Key Key, ReadOnlyMemory<byte> Json)
+{
+    /// <summary>The size of its value. If the JSON is empty all the same, the value was too large to be sent in vain.</summary>
+    public int Bytes { get; init; } = Json.Length;
+}
 
 /// <summary>How many entries of indexes and how many values a query has read.</summary>
 public readonly record struct QueryCost(long Entries, long Reads)
@@ -41,11 +48,12 @@ internal sealed record Findings(
     : OperationResult
 {
     private static readonly Form<FoundRow> Row = Fields(
-        IndexPosition.Form, Key.Form, Bytes(int.MaxValue),
-        (position, key, json) => new FoundRow(position, key, json), row => (row.Position, row.Key, row.Json));
+        IndexPosition.Form, Key.Form, Bytes(int.MaxValue), Number(0, int.MaxValue, "a size"),
+        (position, key, json, bytes) => new FoundRow(position, key, json) { Bytes = bytes },
+        row => (row.Position, row.Key, row.Json, row.Bytes));
 
     public static readonly Form<Findings> Form = Fields(
-        Number(0, (int)SearchOutcome.NotANumber, "the outcome of a search"), ListOf(Row, SearchTask.LimitMax),
+        Number(0, (int)SearchOutcome.TooManyTests, "the outcome of a search"), ListOf(Row, SearchTask.LimitMax),
         Optional(IndexPosition.Form), Total.Form, Long, Long,
         (outcome, rows, reached, total, entries, reads) => new Findings((SearchOutcome)outcome, rows, reached, total, new(entries, reads)),
         found => ((int)found.Outcome, found.Rows, found.Reached, found.Total, found.Cost.Entries, found.Cost.Reads));

@@ -5,7 +5,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Queries;
 
-/// <summary>Runs a <see cref="SearchTask"/> on replicas of one shard, which are known to have the right values (docs/design.md#0088).</summary>
+/// <summary>Runs a <see cref="SearchTask"/> on replicas of one shard, which have the right values (docs/design.md#0088).</summary>
 /// <param name="task">The task.</param>
 /// <param name="sources">The replicas. There is at least one.</param>
 /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
@@ -17,6 +17,10 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
     // Each search reads all long arrays before it can begin.
     private const int LongArrayBytesMax = 32 << 20;
+
+    // The test of one document cannot pause. A few tests are allowed at any size.
+    private const int TestedBytesMax = 16 << 20;
+    private const int FewTests = 8;
 
     private readonly QueryPlan _plan = task.Plan;
     private readonly CandidateQueue _candidates = new(task);
@@ -34,6 +38,9 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
     /// <summary>The changes that lie over the only replica; null if there are none.</summary>
     public Drafts? Drafts { get; init; }
+
+    /// <summary>Returns true once the search must end with what it has.</summary>
+    public Func<bool> IsLate { get; init; } = () => false;
 
     /// <summary>The keys that were found to have no value.</summary>
     public List<Key> Gone { get; } = [];
@@ -60,7 +67,10 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
             // A document with an array can have one position in several runs.
             if (!candidate.Position.AsSpan().SequenceEqual(reached)) await Examine(candidate, drafted);
             reached = candidate.Position;
-            await Spend(Slicer.LookupBytes);
+
+            var pause = Spend(Slicer.LookupBytes);
+            await pause;
+            if ((!pause.IsCompleted || _readCount > 0) && IsLate()) break;
         }
 
         if (!sources.TrueForAll(source => source.IsCurrent)) return Findings.NotReady;
@@ -87,7 +97,7 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
                 await Place(key, source);
                 if (_work <= LongArrayBytesMax) continue;
 
-                _outcome = SearchOutcome.TooManyLongArrays;
+                if (_outcome == SearchOutcome.Found) _outcome = SearchOutcome.TooManyLongArrays;
                 return;
             }
         }
@@ -98,7 +108,7 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
         var tree = Read(key, source);
         var excerpt = await ExcerptOf(key, tree, source);
         if (PositionOf(key, excerpt) is { } position) _candidates.Add(key, position, source);
-        await Spend(ReadBytes + tree.ByteCount);
+        await Spend(WorkOf(tree, excerpt));
     }
 
     private async Sliced Examine(Candidate candidate, HashSet<Key> drafted)
@@ -120,14 +130,22 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
         var tree = Read(key, candidate.Source);
         var excerpt = isMatch && _plan.Summed is null ? default : await ExcerptOf(key, tree, candidate.Source);
         if (isMatch || candidate.Position.AsSpan().SequenceEqual(PositionOf(key, excerpt)))
-        {
-            var table = candidate.Source.Durable.Table;
-            var json = task.ReturnsValues && TypeOf(tree) is { } type ? await type.ReadJson(tree, table, now, slicer) : default;
-            Add(new FoundRow(candidate.Position, key, json), excerpt);
-        }
-
-        await Spend(ReadBytes + tree.ByteCount);
+            Add(await RowOf(new FoundRow(candidate.Position, key, Json: default), tree, candidate.Source.Durable), excerpt);
+        await Spend(WorkOf(tree, excerpt));
     }
+
+    /// <summary>Many replicas search for one page of a plain bucket, and most of their large values would not be on it.</summary>
+    private async Sliced<FoundRow> RowOf(FoundRow match, ItemTree tree, DurableState replica)
+    {
+        if (!task.ReturnsValues || TypeOf(tree) is not { } type) return match;
+
+        var isLarge = tree.ByteCount > Math.Max(task.BytesMax, replica.Options.LargeKeyBytes);
+        if (isLarge && Drafts is null) return match with { Bytes = tree.ByteCount };
+        return new FoundRow(match.Position, match.Key, await type.ReadJson(tree, replica.Table, now, slicer));
+    }
+
+    private long WorkOf(ItemTree tree, ReadOnlyMemory<byte> excerpt) =>
+        ReadBytes + tree.ByteCount + ((_plan.Weight - 1L) * (excerpt.Length + Slicer.LookupBytes));
 
     private void Add(FoundRow row, ReadOnlyMemory<byte> excerpt)
     {
@@ -139,11 +157,19 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
         if (_plan.IsTotal) _outcome = SearchOutcome.NotANumber;
         _rows.Add(row);
-        _rowBytes += row.Json.Length;
+        _rowBytes += row.Bytes;
     }
 
     private byte[]? PositionOf(Key key, ReadOnlyMemory<byte> excerpt)
     {
+        if (_plan.Weight > FewTests && (long)excerpt.Length * _plan.Weight > TestedBytesMax)
+        {
+            _outcome = SearchOutcome.TooManyTests;
+            _rows.Clear();
+            _rows.Add(new FoundRow([], key, Json: default));
+            return null;
+        }
+
         try
         {
             return _plan.PositionOf(key.NameBytes, excerpt);

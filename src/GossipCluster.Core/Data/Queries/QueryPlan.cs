@@ -19,6 +19,7 @@ public sealed class QueryPlan
         Search = search;
         Path = path;
         _condition = condition;
+        Weight = condition.Weight;
         foreach (var term in condition.Terms)
         {
             if (!path.Shape.Where.Implies(term) && !TryTestEntries(term)) ReadsToTest = true;
@@ -38,7 +39,11 @@ public sealed class QueryPlan
 
     internal IndexedMember? Summed { get; init; }
 
-    internal ReadOnlyMemory<byte> SummedDefault { get; init; }
+    /// <summary>The sum of a missing member; null if its default is no number.</summary>
+    internal Total? SumOfDefault { get; init; }
+
+    /// <inheritdoc cref="Condition.Weight"/>
+    internal int Weight { get; }
 
     /// <summary>The members that it needs to place a document and to add it up.</summary>
     internal IEnumerable<IndexedMember> Members => _condition.Members.Concat(Path.Shape.Members).Concat(Summed is null ? [] : [Summed]);
@@ -74,15 +79,10 @@ public sealed class QueryPlan
         var total = Total.One;
         if (Summed is null) return total;
 
-        foreach (var found in Summed.TextsIn(json))
+        foreach (var text in Summed.TextsIn(json))
         {
-            var text = found.IsEmpty ? SummedDefault : found;
-            foreach (var value in IndexedMember.IsArray(text) ? IndexedMember.ElementsOf(text) : [text])
-            {
-                if (value.IsEmpty || value.Span.SequenceEqual("null"u8)) continue;
-                if (Total.OfNumber(value.Span) is not { } number) return null;
-                total = total.Plus(number);
-            }
+            if ((text.IsEmpty ? SumOfDefault : Total.OfMember(text)) is not { } sum) return null;
+            total = total.Plus(sum);
         }
 
         return total;

@@ -11,9 +11,11 @@ public sealed class QueryPlanner
     private readonly Condition _all;
     private readonly MemberDefaults _defaults;
     private readonly IndexedMember? _sum;
+    private readonly Total? _sumOfDefault;
 
     // Lists of values come first, beginning with the shortest.
     private readonly List<Condition.Test> _needs;
+    private readonly List<IndexPart> _givenOrder;
     private readonly List<IndexPart> _order;
 
     /// <summary>Reads the texts of a search.</summary>
@@ -26,9 +28,11 @@ public sealed class QueryPlanner
         _where = Read("where", search.Where, text => ConditionParser.Parse(text, _defaults)) ?? Condition.True;
         _scope = Read("scope", search.Scope, text => ConditionParser.Parse(text, _defaults)) ?? Condition.True;
         _sum = Read("sum", search.Sum, ParseMember);
+        _sumOfDefault = Total.OfMember(_defaults[_sum]);
         _all = new Condition.All([.. TestOfFirst(search), .. _where.Terms, .. _scope.Terms]);
         _needs = [.. _all.Needs.OrderBy(RankOf)];
-        _order = Effective(Read("order", search.Order, ParseOrder) ?? []);
+        _givenOrder = Read("order", search.Order, ParseOrder) ?? [];
+        _order = Effective(_givenOrder);
     }
 
     /// <summary>The name of an index that would fit; null if no index can narrow down the condition.</summary>
@@ -66,14 +70,14 @@ public sealed class QueryPlanner
     internal QueryPlan? PlanFor(IndexShape shape, bool isNamed)
     {
         if (!isNamed && !_all.Implies(shape.Where)) return null;
-        if (PathIn(shape) is not { } path) return null;
+        if ((PathIn(shape, _order) ?? PathIn(shape, _givenOrder)) is not { } path) return null;
 
         var narrows = _where.Terms.Count == 0 || path.IsEmpty || !_scope.Implies(shape.Where)
             || path.Tests.Any(test => _where.Needs.Any(need => need.Operand.IsSameAs(test.Operand)));
         if (!isNamed && !narrows) return null;
 
         var condition = isNamed ? new Condition.All([.. _all.Terms, .. shape.Where.Terms]) : _all;
-        return new QueryPlan(_search with { Index = shape.Name }, path, condition) { Summed = _sum, SummedDefault = _defaults[_sum] };
+        return new QueryPlan(_search with { Index = shape.Name }, path, condition) { Summed = _sum, SumOfDefault = _sumOfDefault };
     }
 
     private static int RankOf(Condition.Test need)
@@ -139,27 +143,27 @@ public sealed class QueryPlanner
     }
 
     private bool IsConstant(Operand operand) => NeedOf(operand)?.Values is { IsList: true } values
-        && (_defaults[operand.Member].IsEmpty ? values : values.Except(ValueSet.Missing)).Ranges.Count == 1;
+        && (DefaultOf(operand) is { } standard && values.Contains(standard) ? values.Except(ValueSet.Missing) : values).Ranges.Count == 1;
 
     private byte[]? DefaultOf(Operand operand) => _defaults[operand.Member] is { IsEmpty: false } text ? operand.ValueOf(text.Span) : null;
 
     private Condition.Test? NeedOf(Operand operand) => _needs.Find(need => need.Operand.IsSameAs(operand));
 
     /// <summary>Fixes as many leading members as the order allows. Null if the index lacks the order.</summary>
-    private IndexPath? PathIn(IndexShape shape)
+    private IndexPath? PathIn(IndexShape shape, List<IndexPart> order)
     {
         var lists = ListsFor(shape);
         for (var count = lists.Count; count >= 0; count--)
         {
             List<IndexPart> rest = [.. shape.Parts.Skip(count), new IndexPart(Operand.OfKey)];
-            if (DirectionOf(rest) is not { } isDescending) continue;
+            if (DirectionOf(rest, order) is not { } isDescending) continue;
 
             var range = NeedOf(rest[0].Operand);
             return new IndexPath(shape, lists[..count], range is not null && FitsAfter(lists[..count], range) ? range : null)
             {
                 IsDescending = isDescending != _search.IsDescending,
                 IsEmpty = IsNeverMet,
-                Defaults = _order.ConvertAll(part => DefaultOf(part.Operand)),
+                Defaults = order.ConvertAll(part => DefaultOf(part.Operand)),
             };
         }
 
@@ -185,13 +189,13 @@ public sealed class QueryPlanner
         lists.Aggregate((long)next.Values.Ranges.Count, (count, list) => count * list.Values.Ranges.Count) <= IndexPath.RunsMax;
 
     /// <summary>True if the parts give the order when they are read backwards; null if they give it in neither direction.</summary>
-    private bool? DirectionOf(List<IndexPart> parts)
+    private static bool? DirectionOf(List<IndexPart> parts, List<IndexPart> order)
     {
-        if (_order.Count == 0) return false;
-        if (_order.Count > parts.Count) return null;
+        if (order.Count == 0) return false;
+        if (order.Count > parts.Count) return null;
 
-        var isDescending = _order[0].IsDescending != parts[0].IsDescending;
-        foreach (var (wanted, part) in _order.Zip(parts))
+        var isDescending = order[0].IsDescending != parts[0].IsDescending;
+        foreach (var (wanted, part) in order.Zip(parts))
         {
             if (!wanted.Operand.IsSameAs(part.Operand) || (wanted.IsDescending != part.IsDescending) != isDescending) return null;
         }

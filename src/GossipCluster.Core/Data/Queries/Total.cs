@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Numerics;
 using System.Text;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
 
@@ -36,8 +37,22 @@ public readonly record struct Total(long Count, BigInteger Units, int Places)
 
     internal static Total One => new(1, default, 0);
 
+    /// <summary>The sum of a value or of its elements; null if one of them is neither a number nor null.</summary>
+    internal static Total? OfMember(ReadOnlyMemory<byte> text)
+    {
+        var total = default(Total);
+        foreach (var value in IndexedMember.IsArray(text) ? IndexedMember.ElementsOf(text) : [text])
+        {
+            if (value.IsEmpty || value.Span.SequenceEqual("null"u8)) continue;
+            if (OfNumber(value.Span) is not { } number) return null;
+            total = total.Plus(number);
+        }
+
+        return total;
+    }
+
     /// <summary>Null for other JSON than a number, and for one beyond <see cref="DigitsMax"/>.</summary>
-    internal static Total? OfNumber(ReadOnlySpan<byte> json)
+    private static Total? OfNumber(ReadOnlySpan<byte> json)
     {
         if (json.Length > DigitsMax || !char.IsAsciiDigit((char)json[^1])) return null;
         if (long.TryParse(json, CultureInfo.InvariantCulture, out var integer)) return new Total(0, integer, 0);

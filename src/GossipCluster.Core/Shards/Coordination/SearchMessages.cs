@@ -7,7 +7,7 @@ using static GossipCluster.Core.Wire.Forms;
 
 namespace GossipCluster.Core.Shards.Coordination;
 
-/// <summary>An <see cref="IndexRequest"/> that wants clocks instead of entries. The reply leaves out a clock that has the given hash.</summary>
+/// <summary>An <see cref="IndexRequest"/> that wants clocks instead of entries. The reply omits a clock with the given hash.</summary>
 internal sealed record SurveyRequest(IndexRequest Request, IReadOnlyList<ulong> ClockHashes) : CoordinationMessage(Request.Call)
 {
     public static readonly Form<SurveyRequest> Form = Fields(
@@ -27,13 +27,18 @@ internal readonly record struct SurveyedPartition(int Partition, DotSet Clock);
 internal sealed record SearchRequest(ulong Call, SearchTask Task, IReadOnlyList<SurveyedPartition> Searched, IReadOnlyList<Key> Skipped)
     : CoordinationMessage(Call)
 {
+    /// <summary>After this time, the search ends with what it has.</summary>
+    public TimeSpan Time { get; init; }
+
     private static readonly Form<SurveyedPartition> Partition = Fields(
         Number(0, Partitions.CountMax - 1, "a partition"), DotSet.Form,
         (partition, clock) => new SurveyedPartition(partition, clock), m => (m.Partition, m.Clock));
 
     public static readonly Form<SearchRequest> Form = Fields(
         Varint, SearchTask.Form, ListOf(Partition, Partitions.CountMax).Where(all => all.Count > 0, "a partition"), ListOf(Key.Form),
-        (call, task, searched, skipped) => new SearchRequest(call, task, searched, skipped), m => (m.Call, m.Task, m.Searched, m.Skipped));
+        Milliseconds(0, int.MaxValue),
+        (call, task, searched, skipped, time) => new SearchRequest(call, task, searched, skipped) { Time = time },
+        m => (m.Call, m.Task, m.Searched, m.Skipped, m.Time));
 }
 
 /// <summary>The result of a <see cref="SearchRequest"/>.</summary>

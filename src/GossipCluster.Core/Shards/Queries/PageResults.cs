@@ -29,7 +29,7 @@ internal sealed class PageResults : SearchResults
     {
         foreach (var row in rows)
         {
-            if (_seen.Add(row.Key)) _matches.Add(row.Position, QueryMatch.Of(row), row.Json.Length);
+            if (_seen.Add(row.Key)) _matches.Add(row.Position, QueryMatch.Of(row), row.Bytes);
         }
     }
 

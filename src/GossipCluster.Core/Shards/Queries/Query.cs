@@ -100,6 +100,9 @@ public abstract record QueryReply
     /// <summary>400: a match has a value that a sum cannot include.</summary>
     public sealed record NotANumber(string Sentence) : QueryReply;
 
+    /// <summary>413: the condition has too many tests for a large document.</summary>
+    public sealed record TooLarge(string Sentence) : QueryReply;
+
     /// <summary>The read of a candidate has failed with this reply.</summary>
     public sealed record ReadFailed(ReadReply Reply) : QueryReply;
 }

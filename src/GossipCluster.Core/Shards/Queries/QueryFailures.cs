@@ -35,11 +35,14 @@ internal static class QueryFailures
         { Outcome: SearchOutcome.Found } => null,
         { Outcome: SearchOutcome.TooManyLongArrays } => TooManyLongArrays,
         { Outcome: SearchOutcome.NotANumber, Rows: [var row] } => NotANumber(row.Key, plan),
+        { Outcome: SearchOutcome.TooManyTests, Rows: [var row] } =>
+            new QueryReply.TooLarge($"The tested members of '{row.Key.Name}' are too large for {plan.Weight} tests. Send fewer tests."),
         _ => ReplicaLost,
     };
 
     public static QueryReply TooManyLongArrays { get; } = new QueryReply.Incomplete(
-        $"Too many documents have more than {MemberItems.ValuesMax} elements in the indexed member. Shorten these arrays.");
+        $"Too many documents have more than {MemberItems.ValuesMax} elements, or combinations of elements, in the indexed members. "
+        + "Shorten these arrays, or index only one member of their elements.");
 
     public static QueryReply SlowLongArrays(string example) => new QueryReply.Incomplete(
         $"The time was too short to read all documents with more than {MemberItems.ValuesMax} elements in the indexed member, "

@@ -26,7 +26,13 @@ internal sealed class SearchAnswers(ShardContext shard, HostedReplicas replicas,
         if (shard.RequestCount <= shard.Options.RequestsMax && SourcesOf(request, at.Replica.N) is { } sources)
         {
             var now = shard.WallClock.ToUnixTimeMilliseconds();
-            findings = await new LocalSearch(request.Task, sources, now, slicer) { Skipped = [.. request.Skipped] }.Run();
+            var endsAt = shard.Now + request.Time;
+            var search = new LocalSearch(request.Task, sources, now, slicer)
+            {
+                Skipped = [.. request.Skipped],
+                IsLate = () => shard.Now >= endsAt,
+            };
+            findings = await search.Run();
         }
 
         _running.Remove((at.From, request.Call));

@@ -23,7 +23,7 @@ internal sealed class Searches(ShardContext shard) : ShardPart, IHasRequests
     /// <summary>The result is <see cref="Findings.NotReady"/> if the node does not answer in time.</summary>
     public void Begin(IReply<Findings> client, SearchOrder order, TimeSpan timeout)
     {
-        var request = order.Request with { Call = shard.NextNumber() };
+        var request = order.Request with { Call = shard.NextNumber(), Time = timeout / 2 };
         var search = new RunningSearch(client, order with { Request = request }, shard.Now + timeout);
         _running.Add(request.Call, search);
         Ask(search);

@@ -22,23 +22,30 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
 {
     private readonly Queue<(Key Key, int Bytes)> _named = [];
     private readonly List<Key> _reading = [];
+
+    // The positions of the matches whose values were too large to be sent in vain.
+    private readonly Dictionary<Key, byte[]> _large = [];
     private List<SearchSource> _searching = [];
     private SearchResults? _results;
+    private QueryReply.Page? _page;
     private QueryReply? _failure;
     private QueryCost _cost;
     private bool _isPartial;
 
     public override QueryCost Cost => _cost;
 
+    private IEnumerable<Key> UnreadKeys => _page!.Matches.Select(match => match.Key).Where(_large.ContainsKey);
+
     public override QueryStep Next(TimeSpan elapsed)
     {
         var left = query.Timeout - elapsed;
         if (_failure is not null) return new QueryStep.Answer(_failure);
-        if (_named.Count == 0 && _results?.TryFinish(isLate: elapsed >= query.Timeout / 2) is { } page)
-            return new QueryStep.Answer(page with { IsPartial = _isPartial });
+        if (_named.Count == 0) _page ??= _results?.TryFinish(isLate: elapsed >= query.Timeout / 2);
+        if (_page is not null && !UnreadKeys.Any()) return new QueryStep.Answer(_page with { IsPartial = _isPartial });
         if (left <= TimeSpan.Zero) return new QueryStep.Answer(QueryFailures.TimedOut);
         if (_results is null) return Survey(left);
-        if (_named.Count > 0) return ReadNamed(left);
+        if (_page is not null) return ReadOf(UnreadKeys, left);
+        if (_named.Count > 0) return ReadOf(TakeNamed(), left);
 
         // If a node stays silent, there is time to begin again without it.
         _searching = _results.NextSources();
@@ -70,8 +77,10 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
         _cost = _cost.Plus(new QueryCost(Entries: 0, replies.Count));
         foreach (var (key, reply) in _reading.Zip(replies))
         {
-            if (reply is ReadReply.Found { Value: DocumentValue document }) Place(key, document.Json);
-            else if (reply is not (ReadReply.NotFound or ReadReply.Found)) _failure = new QueryReply.ReadFailed(reply);
+            var json = reply is ReadReply.Found { Value: DocumentValue document } ? document.Json : default;
+            if (reply is not (ReadReply.NotFound or ReadReply.Found)) _failure = new QueryReply.ReadFailed(reply);
+            else if (_page is null) Place(key, json);
+            else Fill(key, json);
         }
     }
 
@@ -83,26 +92,48 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
             _failure ??= QueryFailures.Of(findings, plan);
             source.Note(findings);
             _results!.Add(findings.Rows);
+            foreach (var row in findings.Rows.Where(row => row.Bytes > row.Json.Length)) _large.TryAdd(row.Key, row.Position);
         }
     }
 
     private QueryStep.Scan Survey(TimeSpan left)
     {
         var nothing = new IndexSelection(query.Bucket, plan.Path.Shape.Name, new PositionRange([], [], IsDescending: false), Limit: 1);
-        return new QueryStep.Scan(nothing, query.Quorum, query.NeedsMajority, left) { IsSurvey = true, WaitsForSync = query.Filter is null };
+        return new QueryStep.Scan(nothing, query.Quorum, query.NeedsMajority, left)
+        {
+            IsSurvey = true,
+            WaitsForSync = query.Filter is null,
+        };
     }
 
-    private QueryStep.Read ReadNamed(TimeSpan left)
+    private IEnumerable<Key> TakeNamed()
     {
         var bytes = 0L;
-        _reading.Clear();
-        while (_reading.Count < ParallelReadsMax && bytes < query.BytesMax && _named.TryDequeue(out var named))
+        for (var count = 0; count < ParallelReadsMax && bytes < query.BytesMax && _named.TryDequeue(out var named); count++)
         {
-            _reading.Add(named.Key);
             bytes += named.Bytes;
+            yield return named.Key;
         }
+    }
 
+    private QueryStep.Read ReadOf(IEnumerable<Key> keys, TimeSpan left)
+    {
+        _reading.Clear();
+        _reading.AddRange(keys);
         return new QueryStep.Read(_reading.ConvertAll(key => new ReadCommand(key, query.Quorum) { Timeout = left }));
+    }
+
+    /// <summary>Gives a match of the page its large value. It leaves the page if a write has moved it since the search.</summary>
+    private void Fill(Key key, ReadOnlyMemory<byte> json)
+    {
+        _large.Remove(key, out var position);
+        var matches = _page!.Matches.ToList();
+        var place = matches.FindIndex(match => match.Key == key && match.Value is null);
+        if (place < 0) return;
+
+        if (position.AsSpan().SequenceEqual(plan.PositionOf(key.NameBytes, json))) matches[place] = new(key, new DocumentValue(json));
+        else matches.RemoveAt(place);
+        _page = _page with { Matches = matches };
     }
 
     private void Place(Key key, ReadOnlyMemory<byte> json)

@@ -28,7 +28,8 @@ internal sealed class TotalResults : SearchResults
                where one.Partition >= _start.Partition
                orderby one.Partition
                let skipped = source.Skipped.FindAll(key => PartitionOf(key) == one.Partition)
-               select new SearchSource(source.Node, [one], skipped) { Reached = one.Partition == _start.Partition ? _start.Position : null },
+               let start = one.Partition == _start.Partition ? _start.Position : null
+               select new SearchSource(source.Node, [one], skipped) { Reached = start },
         ];
     }
 

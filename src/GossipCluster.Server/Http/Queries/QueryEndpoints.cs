@@ -56,6 +56,7 @@ internal sealed class QueryEndpoints(StoreGateway gateway)
             QueryReply.Incomplete incomplete => Refusal.Again("query-incomplete", incomplete.Sentence),
             QueryReply.OlderNodes older => new Refusal(409, "older-nodes", older.Sentence),
             QueryReply.NotANumber invalid => new Refusal(400, "not-a-number", invalid.Sentence),
+            QueryReply.TooLarge large => new Refusal(413, "operation-too-large", large.Sentence),
             QueryReply.ReadFailed failed => Refusal.Of(failed.Reply, place.Type.DataType)!,
             var other => throw new UnreachableException(other.GetType().Name),
         };

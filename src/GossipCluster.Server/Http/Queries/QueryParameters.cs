@@ -53,7 +53,8 @@ internal sealed class QueryParameters
             var json = JsonElement.Parse(body.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body);
             if (json.ValueKind != JsonValueKind.Object) return Refusal.BadParameter("The body of a query must be a JSON object.");
 
-            var index = json.TryGetProperty("index", out var named) ? named.ToString() : this["index"];
+            var named = json.EnumerateObject().Where(member => member.Name.Equals("index", StringComparison.OrdinalIgnoreCase));
+            var index = named.Select(member => member.Value.ToString()).FirstOrDefault(this["index"]);
             return json.EnumerateObject().Select(member => Add(member, index)).FirstOrDefault(refusal => refusal is not null);
         }
         catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
@@ -68,7 +69,11 @@ internal sealed class QueryParameters
         if (OnlyInUrl.Contains(member.Name, StringComparer.OrdinalIgnoreCase))
             return Refusal.BadParameter($"Send '{member.Name}' in the URL of the query.");
 
-        var isJson = index != IndexList.Keys && Bounds.Contains(member.Name, StringComparer.OrdinalIgnoreCase);
+        var isBound = Bounds.Contains(member.Name, StringComparer.OrdinalIgnoreCase);
+        if (isBound && member.Value.ValueKind is JsonValueKind.Array or JsonValueKind.Object)
+            return Refusal.BadParameter($"'{member.Name}' must be one value. For several, use 'where' with 'in'.");
+
+        var isJson = isBound && index != IndexList.Keys;
         if (!isJson && member.Value.ValueKind == JsonValueKind.Null) return null;
         return Add(member.Name, isJson ? member.Value.GetRawText() : member.Value.ToString());
     }

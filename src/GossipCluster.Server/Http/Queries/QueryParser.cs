@@ -43,7 +43,8 @@ internal sealed class QueryParser(QueryParameters parameters, BucketType type)
 
         // With decide=all, the read of each candidate decides.
         IReadOnlyList<QueryPlan?> plans = [null];
-        var readsCandidates = page.Filter is not null && (type.DataType != DataType.Document || (page.NeedsMajority && !page.Bucket.IsAtomic));
+        var decidesEach = page.NeedsMajority && !page.Bucket.IsAtomic;
+        var readsCandidates = page.Filter is not null && (type.DataType != DataType.Document || decidesEach);
         if (!readsCandidates && Plan(filter?.Narrow(_search) ?? _search, out plans) is { } noPlan) return noPlan;
 
         // A cursor keeps its index, also if a better one was declared since.
@@ -80,7 +81,9 @@ internal sealed class QueryParser(QueryParameters parameters, BucketType type)
     private Refusal? ReadLimit(int standard, out int limit)
     {
         limit = standard;
-        var isNumber = parameters["limit"] is not { } text || int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit);
+        if (parameters["limit"] is not { } text) return null;
+
+        var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out limit);
         if (isNumber && limit is >= 1 and <= Query.LimitMax) return null;
         return Refusal.BadParameter($"'limit' must be an integer from 1 to {Query.LimitMax}. Get further pages with 'after'.");
     }

@@ -146,6 +146,29 @@ public sealed class LocalSearchTests
         Assert.Equal(SearchOutcome.NotReady, running.GetResult().Outcome);
     }
 
+    [Fact]
+    public void One_value_beside_a_missing_member_is_still_ordered()
+    {
+        var replica = new SearchedReplica("/o/p");
+        replica.Put("a", "{'o':{'p':5,'q':1}}");
+        replica.Put("b", "{'o':{'q':1}}");
+        var where = Json("{'or':[{'/o/p':5},{'/o/p':{'missing':true}}]}");
+
+        var found = replica.Find(new Search { Where = where, Order = "/o/p", Defaults = Json("{'/o/p':3}") });
+
+        Assert.Equal(["b", "a"], found.Rows.Select(row => row.Key.Name));
+    }
+
+    [Fact]
+    public void Many_tests_of_a_large_member_are_refused()
+    {
+        var replica = new SearchedReplica("$key");
+        replica.Put("a", $"{{'v':'{new string('x', 100_000)}'}}");
+        var tests = Json($"{{'and':[{string.Join(',', Enumerable.Repeat("{'not':{'/v':1}}", 200))}]}}");
+
+        Assert.Equal(SearchOutcome.TooManyTests, replica.Find(new Search { Scope = tests }).Outcome);
+    }
+
     private static string Json(string text) => text.Replace('\'', '"');
 
     private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(Json(text));

@@ -12,6 +12,7 @@ public sealed class QueryPlannerTests
     [Theory]
     [InlineData("{'/who':1}", null, null, "/who")]
     [InlineData("{'/who':1,'/state':{'in':[1,2]},'/x':1}", "desc(/at)", null, "(/who,/state,/at)")]
+    [InlineData("{'/who':{'from':1},'/state':5}", "/who,/state,/at", null, "(/who,/state,/at)")]
     [InlineData("{'/who':1}", "/who,/state", null, "(/who,/state,/at)")]
     [InlineData("{'or':[{'/who':1,'/x':1},{'/who':2}]}", null, null, "/who")]
     [InlineData("{'/l':{'any':{'/sku':1,'/n':2}}}", null, null, "/l/sku")]
@@ -74,6 +75,8 @@ public sealed class QueryPlannerTests
         AssertRefused($"{{'/a':{{'in':[{string.Join(',', new int[ConditionParser.ValuesMax + 1])}]}}}}", "more than 1000 values");
         AssertRefused($"{{'or':[{string.Join(',', Enumerable.Repeat("{'/a':1}", ConditionParser.TestsMax + 1))}]}}", "more than 256 tests");
         AssertRefused(string.Concat(Enumerable.Repeat("{'not':", 1000)), "depth");
+        AssertRefused($"{{'or':[{string.Join(',', Enumerable.Repeat("{'not':{}}", 300))}]}}", "more than 256 tests");
+        AssertRefused($"{{'{new string('/', 600)}':{{'any':{{'{new string('/', 600)}':1}}}}}}", "a pointer has more than");
         AssertRefused(new string(' ', QueryJson.BytesMax + 1), "bytes");
     }
 

@@ -171,7 +171,7 @@ public sealed class CoordinationWireTests
 
     private static QueryPlan PlanOfPair()
     {
-        var search = new Search { Where = """{"/a":{"in":[1,"x"]},"not":{"/l":{"any":{"":2}}}}""", Order = "/b", Defaults = """{"/b":1}""" };
+        var search = new Search { Where = """{"/a":{"in":[1,2]},"not":{"/l":{"any":{"":2}}}}""", Order = "/b", Defaults = """{"/b":1}""" };
         return new QueryPlanner(search).PlansFor(new IndexList(["(/a,desc(/b))"]))[0];
     }
 

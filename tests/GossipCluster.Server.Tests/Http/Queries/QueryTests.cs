@@ -207,7 +207,8 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
         var atomic = isAtomic ? "\"atomic\":true," : "";
         await UseTypeAsync(type, $$"""{{{atomic}}"datatype":"document","indexes":["(lower(/v/who),/v/at)","/v/lines/sku"]}""");
         await PutAllAsync(
-            """{"who":"Ann","at":3,"n":0.10}""", """{"who":"bob","at":2,"n":"x","lines":[{"sku":"42"}]}""", """{"who":"ANN","at":1,"n":0.2}""");
+            """{"who":"Ann","at":3,"n":0.10}""", """{"who":"bob","at":2,"n":"x","lines":[{"sku":"42"}]}""",
+            """{"who":"ANN","at":1,"n":0.2}""");
         const string Both = """where={"lower(/v/who)":{"in":["ann","Bob"]}}""";
 
         Assert.Equal("cba", await KeysAsync($"{Both}&order=/v/at&limit=1"));
@@ -216,7 +217,8 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
             """200 {"count":3,"stats":{"index":"(lower(/v/who),/v/at)","entries":3,"documents":0}}""",
             (await QueryAsync($"{Both}&count=true&stats=true")).ToString());
         Assert.Equal("""200 {"count":2,"sum":0.30}""", await PostAsync("""{"where":{"lower(/v/who)":"ann"},"sum":"/v/n","after":null}"""));
-        Assert.Equal("""200 {"results":[{"key":"b"}]}""", await PostAsync("\uFEFF" + """{"index":"/v/lines/sku","eq":"42","values":false}"""));
+        Assert.Equal(
+            """200 {"results":[{"key":"b"}]}""", await PostAsync("\uFEFF" + """{"index":"/v/lines/sku","eq":"42","values":false}"""));
         AssertRefused("/v/n of 'b' cannot be added", await QueryAsync($"{Both}&sum=/v/n"));
         AssertRefused("\"index\":\"(/v/n,/v/at)\"", await QueryAsync("""where={"/v/n":1}&order=/v/at"""));
 
@@ -230,8 +232,10 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
     [InlineData("""{"where":{},"r":1}""", "in the URL")]
     [InlineData("""{"where":{"v":1}}""", "'where' is invalid")]
     [InlineData("""{"order":"/v desc"}""", "'order' is invalid")]
+    [InlineData("""{"index":"/v","eq":[1,2]}""", "must be one value")]
     [InlineData("""{"count":1}""", "true or false")]
-    public async Task A_bad_body_is_refused(string body, string cause) => AssertRefused(cause, await this.PostAsync($"{Bucket}/query", body));
+    public async Task A_bad_body_is_refused(string body, string cause) =>
+        AssertRefused(cause, await this.PostAsync($"{Bucket}/query", body));
 
     [Fact]
     public async Task A_cursor_keeps_its_index_when_a_better_one_is_declared()
