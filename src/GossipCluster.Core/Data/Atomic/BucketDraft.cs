@@ -38,7 +38,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>Whether the proposer can reach a node.</summary>
     public required Func<NodeName, bool> Reaches { get; init; }
 
-    /// <summary>Finds an index of the bucket's type by its name. It has only durable keys, and may be unbuilt. Null if it is unknown.</summary>
+    /// <summary>Finds an index of the bucket's type. It has only durable keys, and may be unbuilt. Null if it is unknown.</summary>
     public Func<string, ReplicaIndex?> IndexOf { get; init; } = _ => null;
 
     /// <summary>The indexes that the changes of this request must obey. They may be unbuilt.</summary>

@@ -42,7 +42,7 @@ internal sealed record SearchBucket : OnBucket
         var start = drafts.Savepoint;
         if (bucket.IndexOf(Task.Plan.Path.Shape.Name) is not { IsBuilt: true } index)
         {
-            bucket.LacksMemory = PassesOn;
+            bucket.LacksIndex = PassesOn;
             return bucket.ResultSince(start, Findings.NotReady, error: null);
         }
 

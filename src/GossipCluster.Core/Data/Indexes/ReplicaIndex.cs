@@ -49,12 +49,15 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
     /// <summary>False if no entry has the kind of a <see cref="TimeOrder"/>.</summary>
     public bool MayHaveTimes => _mayHaveTimes;
 
+    /// <summary>False if each entry stands for one key that exists.</summary>
+    public bool NeedsReads => _needingRead.Count > 0;
+
     /// <summary>False if no document lacks a member after the first.</summary>
     public bool MayLack(int part) => _mayLack[part];
 
     /// <summary>False if the only entry of a key shows all that a read of its indexed members would show.</summary>
     public bool NeedsRead(ReadOnlySpan<byte> name, Key bucket) =>
-        _needingRead.Count > 0 && _needingRead.Contains(IndexPosition.KeyNamed(name, bucket).Hash);
+        NeedsReads && _needingRead.Contains(IndexPosition.KeyNamed(name, bucket).Hash);
 
     /// <summary>True if a change of the key needs <see cref="Update"/>.</summary>
     public bool Follows(Key key) => IsOfType(key) && KeyTable.PositionOf(key) < _builtUpTo;

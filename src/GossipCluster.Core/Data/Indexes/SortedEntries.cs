@@ -9,6 +9,7 @@ internal sealed class SortedEntries
     public const int EntryBytesMax = 4200;
 
     private const int LeafBytesMax = 2048;
+    private const int CountedLeavesMax = 64;
 
     // None is empty.
     private readonly List<SortedLeaf> _leaves = [];
@@ -83,6 +84,26 @@ internal sealed class SortedEntries
                 break;
             }
         }
+    }
+
+    /// <summary>The number of entries in <see cref="Between"/>. It visits leaves instead of entries.</summary>
+    public async Sliced<long> CountBetween(byte[] low, byte[] high, Slicer slicer)
+    {
+        var count = 0L;
+        while (_leaves.Count > 0)
+        {
+            var first = PlaceOf(low);
+            var last = PlaceOf(high);
+            var end = Math.Min(last, first + CountedLeavesMax);
+            count -= _leaves[first].CountBelow(low);
+            for (var place = first; place < end; place++) count += _leaves[place].Count;
+            if (end == last) return count + _leaves[last].CountBelow(high);
+
+            low = _leaves[end].First.ToArray();
+            await slicer.Visit(CountedLeavesMax * Slicer.LookupBytes);
+        }
+
+        return count;
     }
 
     /// <summary>Reports each entry. A leaf that splits or merges between two slices can repeat or skip some.</summary>

@@ -18,7 +18,19 @@ internal sealed class SortedLeaf
 
     private byte[] _bytes = [];
 
+    // 0 until it is needed after a change.
+    private int _count;
+
     public int Length { get; private set; }
+
+    public int Count
+    {
+        get
+        {
+            if (_count == 0) _count = CountBefore(Length);
+            return _count;
+        }
+    }
 
     public int HeapBytes => _bytes.Length + ObjectBytes;
 
@@ -65,6 +77,8 @@ internal sealed class SortedLeaf
         var offset = Seek(bound).Offset;
         return offset == 0 ? null : EntryBefore(offset);
     }
+
+    public int CountBelow(ReadOnlySpan<byte> bound) => CountBefore(Seek(bound).Offset);
 
     /// <summary>The entries that are not below a bound, in order.</summary>
     public IEnumerable<byte[]> AllFrom(byte[] bound)
@@ -173,6 +187,13 @@ internal sealed class SortedLeaf
         return whole;
     }
 
+    private int CountBefore(int end)
+    {
+        var count = 0;
+        for (var offset = 0; offset < end; offset = At(offset).End) count++;
+        return count;
+    }
+
     private byte[] EntryBefore(int end)
     {
         Span<byte> whole = stackalloc byte[SortedEntries.EntryBytesMax];
@@ -219,6 +240,7 @@ internal sealed class SortedLeaf
 
         old.AsSpan(to..Length).CopyTo(_bytes.AsSpan(from + size));
         Length = length;
+        _count = 0;
         return _bytes.AsSpan(from, size);
     }
 

@@ -50,6 +50,31 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
     public async Sliced<Findings> Run()
     {
         var drafted = DraftedKeys();
+        var isCounted = _plan.CountsEntries && task.After is null && drafted.Count + Skipped.Count == 0;
+        var findings = (isCounted ? await TryCountEntries() : null) ?? await Walk(drafted);
+        return sources.TrueForAll(source => source.IsCurrent) ? findings : Findings.NotReady;
+    }
+
+    /// <summary>Null if some keys need a read.</summary>
+    private async Sliced<Findings?> TryCountEntries()
+    {
+        if (sources is not [{ Index.NeedsReads: false } source]) return null;
+
+        var bucket = ReplicaIndex.PrefixOf(task.Bucket).ToArray();
+        var count = 0L;
+        foreach (var run in _plan.Path.Runs.Where(run => !run.Positions.IsEmpty))
+        {
+            var (low, high, _) = run.Positions;
+            count += await source.Entries.CountBetween(run.EntryAt(bucket, low), run.EntryAt(bucket, high), slicer);
+            await slicer.Visit(Slicer.LookupBytes);
+        }
+
+        if (source.Index.NeedsReads) return null;
+        return new Findings(SearchOutcome.Found, [], Reached: null, new Total { Count = count }, new QueryCost(count, Reads: 0));
+    }
+
+    private async Sliced<Findings> Walk(HashSet<Key> drafted)
+    {
         await AddUnindexed(drafted);
         foreach (var run in _plan.Path.Runs)
         {
@@ -73,7 +98,6 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
             if ((!pause.IsCompleted || _readCount > 0) && IsLate()) break;
         }
 
-        if (!sources.TrueForAll(source => source.IsCurrent)) return Findings.NotReady;
         return new Findings(_outcome, _rows, _candidates.IsEmpty ? null : reached, _total, new QueryCost(_entryCount, _readCount));
     }
 

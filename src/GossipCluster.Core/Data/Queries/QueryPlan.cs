@@ -37,6 +37,9 @@ public sealed class QueryPlan
     /// <summary>True if the condition has members that the entries lack.</summary>
     internal bool ReadsToTest { get; }
 
+    /// <summary>True for a count whose path has only matches.</summary>
+    internal bool CountsEntries => Search.Counts && Summed is null && !ReadsToTest && _keyTests.Count + _fieldTests.Count == 0;
+
     internal IndexedMember? Summed { get; init; }
 
     /// <summary>The sum of a missing member; null if its default is no number.</summary>

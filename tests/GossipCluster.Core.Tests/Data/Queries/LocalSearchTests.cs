@@ -169,6 +169,24 @@ public sealed class LocalSearchTests
         Assert.Equal(SearchOutcome.TooManyTests, replica.Find(new Search { Scope = tests }).Outcome);
     }
 
+    [Fact]
+    public void A_count_by_leaves_follows_writes()
+    {
+        var replica = new SearchedReplica("/a");
+        var values = new int[1500];
+        foreach (var step in Enumerable.Range(0, 2 * values.Length))
+        {
+            var key = step % values.Length;
+            values[key] = _random.Next(1, 50);
+            replica.Put($"{key}{Long}", $"{{'a':{values[key]}}}");
+            if (step % 50 != 0) continue;
+
+            var below = _random.Next(60);
+            var found = replica.Find(new Search { Where = Json($"{{'/a':{{'above':3,'below':{below}}}}}"), Counts = true });
+            Assert.Equal(values.Count(value => value > 3 && value < below), found.Total.Count);
+        }
+    }
+
     private static string Json(string text) => text.Replace('\'', '"');
 
     private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(Json(text));
