@@ -20,9 +20,9 @@ public sealed class ScreenTests
 
     [Slow]
     [Theory]
-    [InlineData(QueryMutant.AskOneCopy, ScreenKind.Pair, 0)]
-    [InlineData(QueryMutant.AskOneCopy, ScreenKind.Filter, 0)]
-    [InlineData(QueryMutant.AskOneCopy, ScreenKind.Count, 0)]
+    [InlineData(QueryMutant.AskOneCopy, ScreenKind.Pair, 15)]
+    [InlineData(QueryMutant.AskOneCopy, ScreenKind.Filter, 12)]
+    [InlineData(QueryMutant.AskOneCopy, ScreenKind.Count, 27)]
     public void A_search_that_trusts_one_replica_is_detected(QueryMutant mutant, ScreenKind kind, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(new ScreenRun(seed, mutant, kind), ScreenCheck.Wrong));
 
