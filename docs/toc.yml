@@ -25,6 +25,7 @@
     - href: develop/queries.md
     - href: develop/dotnet.md
     - href: develop/dotnet-documents.md
+    - href: develop/dotnet-queries.md
     - href: develop/dotnet-classes.md
     - href: develop/dotnet-transactions.md
     - href: develop/unique.md
