@@ -5,6 +5,12 @@ namespace GossipCluster.Offline.Tests;
 
 public sealed class PublishTests : DeviceTest
 {
+    private const string TranslatedIndex = """
+        (lower(/note)) where {"and":[{"$key":{"prefix":"receipt/"}},{"/note":"ring"},{"/day":{"above":5}},
+        {"or":[{"/total":{"from":1.5}},{"/total":{"missing":true}}]},{"/parts":{"any":{"/count":{"in":[1,2]}}}},
+        {"/paid":{"above":"1970-01-02T00:00:00Z"}}]}
+        """;
+
     /// <summary>The whole package is a root, so code that the device does not call must be free of warnings too.</summary>
     [Theory]
     [InlineData("PublishTrimmed")]
@@ -45,6 +51,7 @@ public sealed class PublishTests : DeviceTest
         var output = await RunAsync($"{Folder}/out/Device", "tour", Folder, Url);
 
         Assert.All(log.Where(line => line.Contains("warning IL", StringComparison.Ordinal)), line => Assert.Fail(line));
+        Assert.Equal(TranslatedIndex.ReplaceLineEndings(string.Empty), output[0]);
         Assert.Equal("ring gift 3 condition-failed", output[^1]);
         Assert.Equal("""{"count":2}""", await StoredAsync("totals"));
     }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GossipCluster.Client;
 
 namespace GossipCluster.TestDevice;
 
@@ -15,6 +16,10 @@ public sealed class Order
     public Dictionary<string, int> Items { get; set; } = [];
 }
 
+[KeyPrefix("receipt/")]
+public sealed record Receipt(string Note, DayOfWeek Day, DateTime? Paid, IReadOnlyList<Totals> Parts, decimal Total = 2);
+
+[JsonSerializable(typeof(Receipt))]
 [JsonSerializable(typeof(Totals))]
 [JsonSerializable(typeof(Order))]
 internal sealed partial class DeviceJson : JsonSerializerContext;

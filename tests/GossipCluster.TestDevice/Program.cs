@@ -1,4 +1,5 @@
 // A device for the tests that kill it, fill its disk, or compile it ahead of time. Arguments: the task, a folder, the server.
+using GossipCluster.Client;
 using GossipCluster.Offline;
 using GossipCluster.TestDevice;
 
@@ -57,8 +58,18 @@ static async Task PrintErrorAsync(Task work)
     }
 }
 
+// Expressions are the part of queries that depends on the compiler. An index translates them without a node.
+static void PrintIndex(string[] notes, HashSet<int> counts)
+{
+    var index = DocumentIndex.On<Receipt>(one => one.Note.ToLowerInvariant())
+        .Where(one => notes.Contains("ring") && notes.Contains(one.Note) && one.Day > DayOfWeek.Friday && one.Total >= 1.5m)
+        .Where(one => one.Parts.Any(part => counts.Contains(part.Count)) && one.Paid > DateTime.UnixEpoch.AddDays(1));
+    Console.WriteLine(index.ToName(DeviceJson.Default));
+}
+
 async Task TourAsync()
 {
+    PrintIndex(["ring"], [1, 2]);
     await using (var first = await OpenAsync())
     {
         var offline = first.Bucket("shop");

@@ -35,7 +35,9 @@ internal static class IndexAdvice
             rest = rest[(next.Text.Length + 1)..];
         }
 
-        return rest.Length == 0 ? parts : null;
+        // The condition of a nested member also tests its parent for null, which is not worth a part.
+        var isDone = rest.Length == 0 || parts.Exists(part => part.Text.Contains($"{rest[..^1]}/", StringComparison.Ordinal));
+        return isDone ? parts : null;
     }
 
     /// <summary>An index is read in both directions, so its first member can always ascend.</summary>

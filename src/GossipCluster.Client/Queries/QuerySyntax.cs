@@ -45,7 +45,9 @@ internal static class QuerySyntax
     private static JsonObject JsonOf(Condition condition) => condition switch
     {
         { IsTrue: true } => [],
-        Condition.And all => Pair("and", new JsonArray([.. all.Parts.Select(JsonOf)])),
+
+        // A node proposes an index for the first range. A test such as "is not null" would narrow least.
+        Condition.And all => Pair("and", new JsonArray([.. all.Parts.OrderBy(part => part is Condition.Not).Select(JsonOf)])),
         Condition.Or any => Pair("or", new JsonArray([.. any.Parts.Select(JsonOf)])),
         Condition.Not not => Pair("not", JsonOf(not.Inner)),
         Condition.Test test => Pair(NameOf(test.Subject), OperatorOf(test)),

@@ -66,13 +66,21 @@ public sealed class ClusterExampleTests
         Assert.NotEmpty(Recipes);
         foreach (var page in Recipes)
         {
-            var program = ShellExample.ForTest(page.BlocksIn("csharp").Single(), cluster);
+            await RunAsync(page, page.BlocksIn("csharp").Single());
+            Assert.All(await ShellExample.RunAsync(page, cluster), Assert.Fail);
+        }
+
+        var queries = Page.Of("docs/develop/dotnet-queries.md");
+        await RunAsync(queries, queries.BlocksIn("csharp")[0]);
+
+        async Task RunAsync(Page page, string block)
+        {
+            var program = ShellExample.ForTest(block, cluster);
             var printing = program.Split('\n').Where(line => line.Contains("Console.WriteLine", StringComparison.Ordinal));
 
             var output = await Command.SucceedAsync(["dotnet", .. CSharpExample.Build(page, program)]);
 
             Assert.Equal(printing.Select(line => line.Split("// ")[1]), output.TrimEnd().Split('\n'));
-            Assert.All(await ShellExample.RunAsync(page, cluster), Assert.Fail);
         }
     }
 

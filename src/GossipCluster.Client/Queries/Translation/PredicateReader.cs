@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using System.Text.Json;
 
 namespace GossipCluster.Client.Queries;
 
@@ -52,14 +53,14 @@ internal sealed partial class PredicateReader(QueryMember root, List<QueryMember
         Condition.AnyOf(Both(test, choice.IfTrue), Both(test.Negated(), choice.IfFalse));
 
     /// <summary>"Is false" fixes a member of an index, so that the next one gives the order. "Is not true" does not.</summary>
-    private Condition Negate(Condition condition)
+    private Condition Negate(Condition condition) => condition switch
     {
-        if (condition is not Condition.In { Values: [var only] } test || !bool.TryParse(only.GetRawText(), out var flag))
-            return condition.Negated();
-
-        var isPlainFlag = Members.GetValueOrDefault(test.Subject.Pointer)?.Contract.Type == typeof(bool);
-        return isPlainFlag ? Condition.OneOf(test.Subject, Scalars.Of(!flag)) : condition.Negated();
-    }
+        Condition.And all => Condition.AnyOf(all.Parts.Select(Negate)),
+        Condition.Or any => Condition.AllOf(any.Parts.Select(Negate)),
+        Condition.In { Values: [{ ValueKind: JsonValueKind.True or JsonValueKind.False } flag], Subject: var subject }
+            when Members[subject.Pointer].Contract.Type == typeof(bool) => Condition.OneOf(subject, Scalars.Of(!flag.GetBoolean())),
+        _ => condition.Negated(),
+    };
 
     private Condition IsOfClass(TypeBinaryExpression test)
     {
