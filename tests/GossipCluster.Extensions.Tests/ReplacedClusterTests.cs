@@ -132,6 +132,47 @@ public sealed class ReplacedClusterTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task One_of_several_customers_gets_an_address_whatever_its_case()
+    {
+        using var shop = Open(null);
+        string[] names = ["ann", "Ann", "ANN"];
+
+        var answers = await Task.WhenAll(names.Select(name => shop.PutAsync($"/customers/{name}?email={name}@example.org", null, Cancel)));
+
+        Assert.Equal([200, 409, 409], answers.Select(answer => (int)answer.StatusCode).Order());
+    }
+
+    [Fact]
+    public async Task Numbered_orders_are_listed_by_state_and_date_with_their_count()
+    {
+        var clock = new FakeTimeProvider(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        using var node = new InMemoryNode(clock);
+        using var shop = Open(node);
+        await shop.PutAsync("/products/tea?price=1&stock=100", null, Cancel);
+        for (var number = 1; number <= 23; number++)
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            await shop.PostAsync("/carts/ann/tea", null, Cancel);
+            var order = await (await shop.PostAsync("/orders/ann", null, Cancel)).Content.ReadFromJsonAsync<JsonElement>(Cancel);
+            Assert.Equal(number, order.GetProperty("number").GetInt32());
+            if (number == 2) await shop.PutAsync($"/shipped/{order.GetProperty("id")}", null, Cancel);
+        }
+
+        var first = await shop.GetFromJsonAsync<JsonElement>("/orders?state=Open", Cancel);
+
+        Assert.Equal("3 1 of 22", await ListAsync($"state=Open&after={first.GetProperty("next")}"));
+        Assert.Equal("23 22 of 2", await ListAsync("state=Open&since=2030-01-01T00:00:22Z"));
+        Assert.Equal("2 of 1", await ListAsync("state=Shipped"));
+
+        async Task<string> ListAsync(string query)
+        {
+            var list = await shop.GetFromJsonAsync<JsonElement>($"/orders?{query}", Cancel);
+            var numbers = list.GetProperty("orders").EnumerateArray().Select(order => order.GetProperty("number"));
+            return $"{string.Join(' ', numbers)} of {list.GetProperty("count")}";
+        }
+    }
+
+    [Fact]
     public void A_keyed_client_is_replaced_by_its_name()
     {
         using var node = new InMemoryNode();

@@ -25,6 +25,13 @@ builder.Services.AddRateLimiter(limiter =>
     limiter.AddGossipClusterLimiter("coupons", new() { PermitLimit = 5 }, http => http.GetRouteValue("user") as string);
 });
 
+// One instance at a time sends the confirmations.
+if (builder.Configuration.GetValue("SendsMail", defaultValue: true))
+{
+    builder.Services.AddGossipClusterSubscription<Confirmation, Mailer>(
+        "confirmations", Sales.BucketType, Sales.Bucket, new() { Documents = documents => documents.With(ShopJson.Default) });
+}
+
 var app = builder.Build();
 app.UseRateLimiter();
 app.MapHealthChecks("/health");
@@ -46,8 +53,11 @@ app.MapPut("/carts/{user}/{item}/{quantity:min(1)}", (Carts carts, string user, 
     carts.SetQuantityAsync(user, item, quantity));
 app.MapDelete("/carts/{user}/{item}", (Carts carts, string user, string item) => carts.RemoveAsync(user, line => line.Item == item));
 
+app.MapPut("/customers/{user}", (Sales sales, string user, string email) => sales.RegisterAsync(user, email));
 app.MapPost("/orders/{user}", (Sales sales, string user) => sales.CheckOutAsync(user));
 app.MapGet("/orders/{user}", (Sales sales, string user) => sales.OrdersAsync(user));
+app.MapGet("/orders", (Sales sales, OrderState state, DateTimeOffset? since, string? after) => sales.ListAsync(state, since, after));
+app.MapPut("/shipped/{order:guid}", (Sales sales, Guid order) => sales.ShipAsync(order));
 
 app.MapPut("/sale/{on:bool}", Task (IGossipCluster store, bool on) => store.Flags.SetAsync("shop", "sale", on));
 

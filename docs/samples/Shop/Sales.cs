@@ -1,30 +1,65 @@
+using System.Net.Mail;
 using GossipCluster.Client;
 
 namespace Shop;
 
-/// <summary>The catalogue and the orders. They share one atomic bucket, so a checkout can change both.</summary>
+/// <summary>Catalogue, customers, orders and outbox. They share one atomic bucket, so a checkout is one transaction.</summary>
 internal sealed class Sales(IGossipCluster store, Carts carts)
 {
-    private const string BucketType = "shop";
-    private const string Bucket = "main";
+    public const string BucketType = "shop";
+    public const string Bucket = "main";
 
     private readonly DocumentType _documents = new DocumentType(store, BucketType).With(ShopJson.Default);
+
+    private DocumentQuery<Order> NewestOrders => _documents.Query<Order>(Bucket).OrderByDescending(order => order.Placed);
 
     public async Task DeclareAsync(CancellationToken cancel)
     {
         await store.CreateAtomicTypeAsync(BucketType, "document", cancel);
-        await store.AddIndexesAsync(BucketType, [IndexQuery.KeyIndex, _documents.PointerOf<Order>(order => order.Customer)], cancel);
+        await _documents.AddIndexAsync(DocumentIndex.On<Customer>(customer => customer.Email.ToLowerInvariant()).Unique(), cancel);
+        await _documents.AddIndexAsync(DocumentIndex.On<Product>(product => product.Name), cancel);
+        await _documents.AddIndexAsync(DocumentIndex.On<Order>(order => order.Customer, order => order.Placed), cancel);
+        await _documents.AddIndexAsync(DocumentIndex.On<Order>(order => order.State, order => order.Placed), cancel);
+    }
+
+    public async Task<IResult> RegisterAsync(string user, string email)
+    {
+        if (!MailAddress.TryCreate(email, out var parsed)) return Results.BadRequest("That is no e-mail address.");
+
+        try
+        {
+            await _documents.PutAsync(Bucket, $"customer/{user}", new Customer(parsed.Address));
+            return Results.Ok();
+        }
+        catch (GossipClusterException refused) when (refused.IsDuplicate)
+        {
+            return Results.Conflict("Another customer has this address.");
+        }
     }
 
     public Task OfferAsync(Product product) => _documents.PutAsync(Bucket, $"product/{product.Name}", product);
 
     public IAsyncEnumerable<Product> CatalogueAsync() =>
-        _documents.QueryKeysAsync<Product>(Bucket, new() { Prefix = "product/" }).Select(found => found.Value);
+        _documents.Query<Product>(Bucket).OrderBy(product => product.Name).ToAsyncEnumerable().Select(found => found.Value);
 
-    /// <summary>The newest come first, because equal customers are ordered by key, and an order's id begins with its time.</summary>
-    public IAsyncEnumerable<Order> OrdersAsync(string user) => _documents
-        .QueryAsync<Order>(Bucket, order => order.Customer, new() { EqualTo = user, Descending = true })
-        .Select(found => found.Value);
+    public IAsyncEnumerable<Order> OrdersAsync(string user) =>
+        NewestOrders.Where(order => order.Customer == user).ToAsyncEnumerable().Select(found => found.Value);
+
+    public async Task<OrderList> ListAsync(OrderState state, DateTimeOffset? since, string? after)
+    {
+        var orders = NewestOrders.Where(order => order.State == state && (since == null || order.Placed >= since));
+        var page = await orders.PageAsync(size: 20, after);
+        return new OrderList(await orders.CountAsync(), page.Results.Select(found => found.Value), page.Next);
+    }
+
+    public async Task<Order?> FindAsync(Guid id, CancellationToken cancel) =>
+        (await _documents.ReadAsync<Order>(Bucket, $"order/{id}", cancel: cancel)).Value;
+
+    public async Task<IResult> ShipAsync(Guid id)
+    {
+        var shipped = await _documents.EditAsync<Order>(Bucket, $"order/{id}", order => order with { State = OrderState.Shipped });
+        return shipped.Exists ? Results.Ok(shipped.Value) : Results.NotFound();
+    }
 
     /// <summary>Orders the lines of the cart, and then removes them from it. After a failure, it is safe to call this again.</summary>
     public async Task<IResult> CheckOutAsync(string user)
@@ -42,10 +77,10 @@ internal sealed class Sales(IGossipCluster store, Carts carts)
         }
     }
 
-    /// <summary>Takes the stock and records the order. If it throws, it does neither.</summary>
+    /// <summary>Takes the stock, and records the order with its confirmation. If it throws, it does nothing.</summary>
     private async Task<Order?> OrderAsync(ObjectTransaction transaction, string user, Cart cart)
     {
-        var order = new Order(Guid.CreateVersion7(store.Clock.GetUtcNow()), user, Lines: [], Total: 0);
+        var order = new Order(Guid.NewGuid(), user, store.Clock.GetUtcNow(), Lines: [], Total: 0);
         foreach (var line in cart.Lines)
         {
             // The cart is no part of the transaction, so a second click can bring the same lines.
@@ -62,6 +97,11 @@ internal sealed class Sales(IGossipCluster store, Carts carts)
         if (order.Lines.Count == 0) return null;
 
         transaction.Create($"order/{order.Id}", order);
+        transaction.AssignNumber<Order>($"order/{order.Id}", created => created.Number, counter: "order-numbers");
+
+        // A guest has no address.
+        if (await transaction.ReadAsync<Customer>($"customer/{user}") is { } customer)
+            transaction.Create($"outbox/{order.Id}", new Confirmation(order.Id, customer.Email));
         return order;
     }
 
