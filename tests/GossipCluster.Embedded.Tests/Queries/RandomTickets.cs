@@ -69,9 +69,11 @@ internal sealed class RandomTickets(Random random)
         var (text, maybe, number) = (Text(), TextOrNull(), Number());
         var (texts, states, ids) = (Some(TextOrNull), Some(State), Some(Id).ToList());
         var names = Some(Text).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var keys = names.ToDictionary(name => name, names.Comparer).Keys;
         return Pick<Predicate>(
             t => texts.Contains(t.Assignee), t => states.Contains(t.State), t => states.Contains(t.Named), t => ids.Contains(t.Owner),
-            t => names.Contains(t.Title), t => texts.Contains(t.Assignee, StringComparer.OrdinalIgnoreCase),
+            t => names.Contains(t.Title), t => keys.Contains(t.Title),
+            t => texts.Contains(t.Assignee, StringComparer.OrdinalIgnoreCase),
             t => texts.Contains(text) || states.Contains(Queries.State.Open) || t.IsUrgent, t => ids.Any(id => id == t.Owner),
             t => t.Tags == null, t => t.Tags != null && t.Tags.Contains(maybe), t => t.Tags != null && t.Tags.Length == 0,
             t => t.Tags != null && texts.All(one => t.Tags.Contains(one)), t => t.Tags != null && t.Tags.Any(tag => tag != maybe),

@@ -20,12 +20,22 @@ internal static class CapturedValues
 
     public static List<object?> ElementsOf(object? collection, Expression place)
     {
-        if (collection is not IEnumerable all) throw Untranslatable.Because(place, "The collection is null.");
+        if (collection is not IEnumerable all) throw Untranslatable.Because(place, "It needs a collection that is not null.");
 
         var elements = all.Cast<object?>().Take(ListLengthMax + 1).ToList();
         return elements.Count <= ListLengthMax
             ? elements
             : throw Untranslatable.Because(place, $"The collection has more than {ListLengthMax} values. Use several queries.");
+    }
+
+    /// <summary>Null for the default one. The keys of a dictionary show only by their answers that they ignore case.</summary>
+    public static object? ComparerOf(object? collection)
+    {
+        if (CollectionAccess.OwnComparerOf(collection) is { } own) return own;
+        if (collection is not ICollection<string> texts) return null;
+
+        var spellings = texts.OfType<string>().SelectMany(text => (string[])[text.ToUpperInvariant(), text.ToLowerInvariant()]);
+        return spellings.Except(texts, StringComparer.Ordinal).Take(1).Any(texts.Contains) ? StringComparer.OrdinalIgnoreCase : null;
     }
 
     /// <summary>Since C# 14, <c>array.Contains(x)</c> converts the array to a span.</summary>

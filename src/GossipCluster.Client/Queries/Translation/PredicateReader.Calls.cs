@@ -42,6 +42,8 @@ internal sealed partial class PredicateReader
                 throw Untranslatable.Because(call, "There is no search inside a text. Use StartsWith, or store its words in a list."),
             ("Contains", [var collection, var item]) => Contains(collection, item, comparer: null, call),
             ("Contains", [var collection, var item, var comparer]) => Contains(collection, item, ArgumentOf(comparer), call),
+            ("ContainsKey", [var entries, _]) when CapturedValues.IsValue(entries) =>
+                throw Untranslatable.Because(call, "Use Keys.Contains."),
             ("ContainsKey", [var entries, var key]) => new Condition.Missing(Use(root.Find(entries).Entry(key)).Subject).Negated(),
             ("Any", [var collection]) => HasElements(collection),
             ("Any" or "Exists", [var collection, LambdaExpression predicate]) => Some(collection, predicate, expected: true),
@@ -69,7 +71,7 @@ internal sealed partial class PredicateReader
         {
             var list = CapturedValues.Of(collection);
             var values = CapturedValues.ElementsOf(list, call);
-            var ignoresCase = IgnoresCase(comparer ?? CollectionAccess.OwnComparerOf(list), call);
+            var ignoresCase = IgnoresCase(comparer ?? CapturedValues.ComparerOf(list), call);
             return Test(item, tests => Condition.AnyOf(values.Select(tests.EqualTo)), ignoresCase);
         }
 
