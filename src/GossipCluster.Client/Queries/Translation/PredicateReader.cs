@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
 using System.Text.Json;
 
@@ -11,6 +12,8 @@ internal sealed partial class PredicateReader(QueryMember root, List<QueryMember
     private Dictionary<string, DocumentMember> Members { get; init; } = new(StringComparer.Ordinal);
 
     /// <exception cref="NotSupportedException">A part cannot be translated. The message has the cure.</exception>
+    /// <remarks>An expression finds the operators of decimals by reflection, so trimming must keep them.</remarks>
+    [DynamicDependency(DynamicallyAccessedMemberTypes.PublicMethods, typeof(decimal))]
     public static Condition ReadAll(IEnumerable<LambdaExpression> predicates, DocumentJson json, List<QueryMember> used)
     {
         var members = new Dictionary<string, DocumentMember>(StringComparer.Ordinal);
