@@ -42,6 +42,7 @@ internal static class CollectionAccess
     [DynamicDependency("KeyComparer", typeof(ImmutableHashSet<>)), DynamicDependency("KeyComparer", typeof(ImmutableSortedSet<>))]
     [DynamicDependency("KeyComparer", typeof(ImmutableDictionary<,>))]
     [DynamicDependency("KeyComparer", typeof(ImmutableSortedDictionary<,>))]
+    [DynamicDependency("Default", typeof(EqualityComparer<>)), DynamicDependency("Default", typeof(Comparer<>))]
     public static object? OwnComparerOf(object? collection)
     {
         var property = collection?.GetType().GetProperty("Comparer") ?? collection?.GetType().GetProperty("KeyComparer");
