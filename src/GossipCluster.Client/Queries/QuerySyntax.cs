@@ -48,11 +48,18 @@ internal static class QuerySyntax
 
         // A node proposes an index for the first range. A test such as "is not null" would narrow least.
         Condition.And all => Pair("and", new JsonArray([.. all.Parts.OrderBy(part => part is Condition.Not).Select(JsonOf)])),
-        Condition.Or any => Pair("or", new JsonArray([.. any.Parts.Select(JsonOf)])),
+        Condition.Or any => Pair("or", new JsonArray([.. AlternativesOf(any).Select(JsonOf)])),
         Condition.Not not => Pair("not", JsonOf(not.Inner)),
         Condition.Test test => Pair(NameOf(test.Subject), OperatorOf(test)),
         _ => throw new UnreachableException(condition.GetType().Name),
     };
+
+    /// <summary>The tests of one member get an "or" of their own, which a node compares with a partial index as one set.</summary>
+    private static IEnumerable<Condition> AlternativesOf(Condition.Or any)
+    {
+        var groups = any.Parts.GroupBy(part => (part as Condition.Test)?.Subject).ToList();
+        return groups.SelectMany(group => groups.Count == 1 || group.Key is null ? group.ToArray() : [Condition.AnyOf(group)]);
+    }
 
     private static JsonNode? OperatorOf(Condition.Test test) => test switch
     {

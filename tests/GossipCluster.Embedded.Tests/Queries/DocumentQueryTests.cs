@@ -62,6 +62,15 @@ public sealed class DocumentQueryTests : IDisposable
     }
 
     [Fact]
+    public async Task A_partial_index_fits_its_condition_although_the_order_has_a_default()
+    {
+        await Documents.AddIndexAsync(DocumentIndex.On<Ticket>(t => t.Priority).Where(t => t.Priority < 3 || t.IsUrgent), Cancel);
+        await PutAsync("ticket/1", new Ticket());
+
+        Assert.Single(await Tickets.Where(t => t.Priority < 3 || t.IsUrgent).OrderBy(t => t.Priority).ToListAsync(Cancel));
+    }
+
+    [Fact]
     public async Task A_cursor_outlives_a_bound_that_moves_with_the_clock()
     {
         await Documents.AddIndexAsync<Ticket>(t => t.Priority, Cancel);

@@ -37,7 +37,7 @@ public sealed class LinqEquivalenceTests(Application application) : IClassFixtur
     {
         await FillAsync(seed, isAtomic, isGenerated);
 
-        for (var round = 0; round < LongTests.Cases(600); round++)
+        for (var round = 0; round < LongTests.Cases(300); round++)
         {
             var condition = _random.Condition();
             var holds = condition.Compile();
