@@ -64,8 +64,13 @@ internal sealed class PostgresServers : IContender, IAsyncDisposable
             Invariant($@"\set choice random(0, {row.Choices - 1})"),
             @"\set fresh random(10000000000000000, 99999999999999999)",
             row.Sql);
+
+        // On a busy machine, connecting can take all of a short run. The report then ends after this line.
+        var count = Tool.NumberAfter("number of transactions actually processed:", output);
+        if (count < 1) return default;
+
         if (Tool.NumberAfter("number of failed transactions:", output) > 0) throw new InvalidOperationException(output);
-        return (Tool.NumberAfter("number of transactions actually processed:", output), Tool.NumberAfter("tps =", output));
+        return (count, Tool.NumberAfter("tps =", output));
     }
 
     public async ValueTask DisposeAsync()

@@ -29,7 +29,8 @@ internal static class Tool
     /// <summary>The number in the line that begins with a label.</summary>
     public static double NumberAfter(string label, string output)
     {
-        var line = output.Split('\n').Single(one => one.StartsWith(label, StringComparison.Ordinal));
+        var line = output.Split('\n').FirstOrDefault(one => one.StartsWith(label, StringComparison.Ordinal))
+            ?? throw new InvalidOperationException($"No line begins with '{label}':\n{output}");
         return double.Parse(line[label.Length..].Trim().Split(' ')[0], CultureInfo.InvariantCulture);
     }
 }
