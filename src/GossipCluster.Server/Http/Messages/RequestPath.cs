@@ -19,6 +19,9 @@ internal sealed class RequestPath
     /// <summary>The same for a batch in an atomic bucket.</summary>
     public const string AtomicBatch = "/types/-/buckets/-/batch";
 
+    /// <summary>The same for a query.</summary>
+    public const string Query = "/types/-/buckets/-/query";
+
     private const string Unknown = "/-";
 
     /// <summary>The bucket type; empty if the path has none.</summary>
@@ -100,7 +103,7 @@ internal sealed class RequestPath
         (5, "buckets", "props") => "/types/-/buckets/-/props",
         (5, "buckets", "keys") => "/types/-/buckets/-/keys",
         (6, "buckets", "keys") => "/types/-/buckets/-/keys/-",
-        (5, "buckets", "query") => "/types/-/buckets/-/query",
+        (5, "buckets", "query") => Query,
         (5, "buckets", "duplicates") => "/types/-/buckets/-/duplicates",
         (5, "buckets", "batch") => AtomicBatch,
         (5, "buckets", "snapshot") => "/types/-/buckets/-/snapshot",

@@ -15,7 +15,7 @@ namespace GossipCluster.Node.Http.Queries;
 /// <summary>Finds keys by an index. It only parses requests, calls the store and translates the result.</summary>
 internal sealed class QueryEndpoints(StoreGateway gateway)
 {
-    private const string Route = "/types/{type}/buckets/{bucket}/query";
+    public const string Route = "/types/{type}/buckets/{bucket}/query";
 
     public void Map(IEndpointRouteBuilder data)
     {

@@ -1,23 +1,26 @@
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Http.Queries;
 using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Security;
 using Microsoft.AspNetCore.Routing.Patterns;
 
-namespace GossipCluster.Node.Http.Data;
+namespace GossipCluster.Node.Http;
 
-/// <summary>Passes reads of one key, small writes and small atomic batches straight to their endpoint (decision 0041).</summary>
+/// <summary>Passes reads of one key, and small writes, atomic batches and queries, straight to their endpoint (decision 0041).</summary>
 /// <remarks>
 /// It takes only requests that the rest of the pipeline would pass on unchanged. It refuses nothing: every other request goes through the
 /// pipeline. Kestrel still parses them, which takes only a small part of a request's time.
 /// </remarks>
 internal sealed class ShortcutMiddleware(
-    RequestDelegate next, DatatypeEndpoints data, DocumentEndpoints documents, AtomicEndpoints atomic, IStore store, AccessTokens tokens,
-    ClientLimits limits, FaultHandler faults)
+    RequestDelegate next, DatatypeEndpoints data, DocumentEndpoints documents, AtomicEndpoints atomic, QueryEndpoints queries, IStore store,
+    AccessTokens tokens, ClientLimits limits, FaultHandler faults)
 {
     private static readonly RouteEndpoint DatumEndpoint = EndpointOf(DatatypeEndpoints.Route);
     private static readonly RouteEndpoint DocumentEndpoint = EndpointOf(DocumentEndpoints.Route);
+    private static readonly RouteEndpoint QueryEndpoint = EndpointOf(QueryEndpoints.Route);
 
     private readonly Shortcut[] _shortcuts =
     [
@@ -27,6 +30,8 @@ internal sealed class ShortcutMiddleware(
         new(HttpMethods.Put, RequestPath.Document, DocumentEndpoint, documents.PutAsync),
         new(HttpMethods.Patch, RequestPath.Document, DocumentEndpoint, documents.PatchAsync),
         new(HttpMethods.Post, RequestPath.AtomicBatch, EndpointOf(AtomicEndpoints.BatchRoute), atomic.RunAsync) { MayOnlyRead = true },
+        new(HttpMethods.Get, RequestPath.Query, QueryEndpoint, queries.QueryAsync),
+        new(HttpMethods.Post, RequestPath.Query, QueryEndpoint, queries.QueryAsync) { MayOnlyRead = true },
     ];
 
     public Task InvokeAsync(HttpContext http)
@@ -35,6 +40,7 @@ internal sealed class ShortcutMiddleware(
         var isRead = request.Method == HttpMethods.Get;
         var isPlain = (isRead || request.ContentLength <= DatatypeEndpoints.SmallBytesMax) && request.Headers.ContentEncoding.Count == 0;
         if (!isPlain || ShortcutOf(request) is not { } shortcut || !store.Status.IsReady) return PassOn(http);
+        if (request.QueryString.Value?.Length > DatatypeEndpoints.SmallBytesMax) return PassOn(http);
         if (shortcut.MayOnlyRead && Conditions.AreIn(request)) return PassOn(http);
 
         var path = RequestPath.Of(http);
@@ -86,7 +92,7 @@ internal sealed class ShortcutMiddleware(
 
     private sealed record Shortcut(string Method, string Path, RouteEndpoint Endpoint, Func<HttpContext, Task<IResult>> Handler)
     {
-        /// <summary>True for a POST whose endpoint checks whether it writes. It takes no conditions in headers.</summary>
+        /// <summary>True for a POST that reads, or whose endpoint checks whether it writes. It takes no conditions in headers.</summary>
         public bool MayOnlyRead { get; init; }
     }
 
