@@ -47,7 +47,8 @@ public sealed class DuplicateSearch(IStore store, Ring ring, BucketType type, st
     private async Task<DuplicateReport> SearchAsync(Key key, string? bucket, CancellationToken cancel)
     {
         HashSet<Duplicate> found = [];
-        var next = ReadOnlyMemory<byte>.Empty;
+        var start = bucket is null ? ReadOnlyMemory<byte>.Empty : FindDuplicates.StartOf(key);
+        var next = start;
         do
         {
             var reply = await AskAsync(key, new FindDuplicates(index, next), cancel);
@@ -56,7 +57,7 @@ public sealed class DuplicateSearch(IStore store, Ring ring, BucketType type, st
             found.UnionWith(page.Found.Where(one => bucket is null || one.Bucket == bucket));
             next = page.Next;
         }
-        while (!next.IsEmpty && found.Count < DuplicatePage.CountMax);
+        while (!next.IsEmpty && next.Span.StartsWith(start.Span) && found.Count < DuplicatePage.CountMax);
 
         return new DuplicateReport([.. found]);
     }

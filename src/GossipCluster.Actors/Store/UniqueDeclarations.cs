@@ -44,7 +44,7 @@ public sealed class UniqueDeclarations(IStore store, Func<Ring> ring)
     }
 
     private static string Describe(Duplicate one) => one.Other is null
-        ? $"\"{one.Key}\" in the bucket \"{one.Bucket}\" has too many values"
+        ? $"\"{one.Key}\" in the bucket \"{one.Bucket}\" has too many or too long values"
         : $"\"{one.Key}\" and \"{one.Other}\" in the bucket \"{one.Bucket}\"";
 
     private static Unconfirmed Failed(string index, string cause) =>
@@ -60,7 +60,19 @@ public sealed class UniqueDeclarations(IStore store, Func<Ring> ring)
 
             check = Task.Run(() => CheckAsync(type, index));
             _checks[(type.Name, index)] = check;
+            _ = ForgetLaterAsync((type.Name, index), check);
             return check;
+        }
+    }
+
+    /// <summary>A client that still waits asks again within seconds. A later one must not get an outdated failure.</summary>
+    private async Task ForgetLaterAsync((string Type, string Index) name, Task check)
+    {
+        await check.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(2 * WaitMax, TimeProvider.System, CancellationToken.None);
+        lock (_checks)
+        {
+            if (_checks.GetValueOrDefault(name) == check) _checks.Remove(name);
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class RestoredDuplicates(GossipClusterClient node, Action<string
             var found = (await node.GetAsync(path, cancel)).GetProperty("duplicates").EnumerateArray().ToList();
             foreach (var one in found)
             {
-                var fault = one.TextOf("other") is [_, ..] other ? $"the same value as '{other}'" : "too many values";
+                var fault = one.TextOf("other") is [_, ..] other ? $"the same value as '{other}'" : "too many or too long values";
                 progress($"Warning: '{one.TextOf("key")}' in {type}/{one.TextOf("bucket")} has {fault} in {one.TextOf("index")}.");
             }
 

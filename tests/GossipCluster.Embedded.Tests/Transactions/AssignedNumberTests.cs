@@ -47,6 +47,16 @@ public sealed partial class AssignedNumberTests : IAsyncLifetime
         Assert.Throws<InvalidOperationException>(() => none.Value);
     }
 
+    [Fact]
+    public async Task A_put_cannot_discard_the_number_of_its_own_transaction()
+    {
+        var transaction = Numbered("a", out _).Put("a", new Ticket(0));
+
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => transaction.CommitAsync(cancel: Cancel));
+
+        Assert.Contains("would discard the new number", refused.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -99,6 +109,7 @@ public sealed partial class AssignedNumberTests : IAsyncLifetime
     [Theory]
     [InlineData("none", "'counter':'c','into':'/n'", "not-found")]
     [InlineData("a", "'counter':'c','into':'/had'", "number-changed")]
+    [InlineData("a", "'counter':'c','into':'/text'", "document-mismatch")]
     [InlineData("a", "'counter':'other','into':'/n'", "document-mismatch")]
     [InlineData("a", "'counter':'full','into':'/n'", "document-mismatch")]
     [InlineData("a", "'counter':'c','into':'/no/n'", "document-mismatch")]
@@ -110,7 +121,7 @@ public sealed partial class AssignedNumberTests : IAsyncLifetime
     [InlineData("a", "'counter':'c','into':'/n','by':2", "bad-batch-operation")]
     public async Task A_step_that_does_not_fit_is_refused(string key, string number, string title)
     {
-        await Desk.PutAsync("b", "a", new JsonObject { ["had"] = 7 }, cancel: Cancel);
+        await Desk.PutAsync("b", "a", new JsonObject { ["had"] = 7, ["text"] = "A-7" }, cancel: Cancel);
         await Desk.PutAsync("b", "other", new JsonObject(), cancel: Cancel);
         await Desk.PutAsync("b", "full", new JsonObject { ["last"] = long.MaxValue }, cancel: Cancel);
         var body = $$"""{'operations':[{'key':'{{key}}','number':{ {{number}} } }]}""".Replace('\'', '"');

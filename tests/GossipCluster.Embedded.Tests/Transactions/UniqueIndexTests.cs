@@ -113,6 +113,7 @@ public sealed partial class UniqueIndexTests : IAsyncLifetime
             $$"""{"duplicates":[{"index":"{{Emails}}","bucket":"b","key":"ann","other":"bob"}]}""",
             (await SendAsync(HttpMethod.Get, "/duplicates")).GetRawText());
         Assert.Equal("""{"duplicates":[]}""", (await SendAsync(HttpMethod.Get, "/buckets/other/duplicates")).GetRawText());
+        Assert.Equal(1, (await SendAsync(HttpMethod.Get, "/buckets/b/duplicates")).GetProperty("duplicates").GetArrayLength());
     }
 
     [Fact]

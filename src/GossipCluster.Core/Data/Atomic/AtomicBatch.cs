@@ -79,10 +79,16 @@ public sealed record AtomicBatch : OnBucket
     /// <summary>All operations together have the limits of one.</summary>
     internal override OperationError? Check(int depth, ref OperationBudget budget)
     {
+        HashSet<string>? numbered = null;
         for (var i = 0; i < Steps.Count; i++)
         {
             if (OperationValidator.Check(Type!.Value, Steps[i].Operation, depth, ref budget) is { } error) return RefusalOf(i, error);
-            if (Steps[i].Numbering?.Check(Type.Value, Steps[i].Name, ref budget) is { } bad) return RefusalOf(i, bad);
+            if (numbered?.Contains(Steps[i].Name) == true && Numbering.RefuseLater(Steps[i]) is { } loss) return RefusalOf(i, loss);
+            if (Steps[i].Numbering is not { } numbering) continue;
+            if (numbering.Check(Type.Value, Steps[i].Name, ref budget) is { } bad) return RefusalOf(i, bad);
+
+            numbered ??= new HashSet<string>(StringComparer.Ordinal);
+            numbered.Add(Steps[i].Name);
         }
 
         return null;

@@ -56,8 +56,6 @@ internal sealed class DuplicateWalk(BucketDraft bucket, ReplicaIndex index)
     private async Sliced Compare(Key key)
     {
         var values = await _unique.ValuesOf(key);
-        if (values is null) Add(new Duplicate(key.Bucket, key.Name, Other: null));
-
         foreach (var value in values ?? [])
         {
             if (await _unique.FindOther(key, value) is not { } other) continue;
@@ -65,6 +63,8 @@ internal sealed class DuplicateWalk(BucketDraft bucket, ReplicaIndex index)
             string[] pair = [.. new[] { key.Name, other.Name }.Order(StringComparer.Ordinal)];
             Add(new Duplicate(key.Bucket, pair[0], pair[1]));
         }
+
+        if (values is null || _unique.HasGivenUp) Add(new Duplicate(key.Bucket, key.Name, Other: null));
     }
 
     private void Add(Duplicate duplicate)

@@ -40,6 +40,9 @@ public sealed record FindDuplicates : OnBucket
 
     internal override ICase<OperationResult> ResultForm => DuplicatePage.Form;
 
+    /// <summary>The <see cref="Previous"/> just before a bucket. All places in that bucket begin with it.</summary>
+    public static ReadOnlyMemory<byte> StartOf(Key bucket) => ReplicaIndex.PrefixOf(bucket).ToArray();
+
     internal override void Write(WireWriter writer) => Form.Write(writer, this);
 
     internal override async Sliced<StageResult> Draft(BucketDraft bucket)
@@ -56,7 +59,7 @@ public sealed record FindDuplicates : OnBucket
 /// <summary>A document that breaks a unique index.</summary>
 /// <param name="Bucket">Its bucket.</param>
 /// <param name="Key">Its key.</param>
-/// <param name="Other">A key with the same value; null if the document has too many values to be checked.</param>
+/// <param name="Other">A key with the same value; null if the document has too many or too long values to be checked.</param>
 public sealed record Duplicate(string Bucket, string Key, string? Other);
 
 /// <summary>The result of <see cref="FindDuplicates"/>.</summary>

@@ -22,6 +22,12 @@ public sealed record Numbering(string Counter, string Into)
 
     private IEnumerable<ReadOnlyMemory<byte>> Names => Into.Split('/').Skip(1).Select(Unescape);
 
+    /// <summary>Refuses a step that would discard the number which its key has got in the same batch.</summary>
+    internal static OperationError? RefuseLater(BatchStep step) =>
+        step.Operation.Inner is Operation.Delete or Operation.Replace or EditDocument { Root: DocumentStep.SetObject }
+            ? new(OperationProblem.WrongType, "It would discard the new number. Assign the number after it.", DataType.Document)
+            : null;
+
     /// <summary>Refuses a step that no state would accept.</summary>
     internal OperationError? Check(DataType type, string numbered, ref OperationBudget budget)
     {
@@ -49,7 +55,8 @@ public sealed record Numbering(string Counter, string Into)
         var document = await bucket.ReadDocument(key);
         bucket.Work += counted.Length + document.Length;
         var member = Names.Aggregate(document, (json, name) => DocumentText.PartOf(json, name.Span));
-        if (DocumentText.IntegerOf(member.Span) is { } had and not 0 && had != number) return (0, Changed(had, number));
+        if (NumberIn(member.Span) is not { } had) return (0, NoNumber());
+        if (had != 0 && had != number) return (0, Changed(had, number));
 
         var context = bucket.Context with { Id = null, TimeToLive = timeToLive };
         var stored = await bucket.Run(DataType.Document, key, new Operation.Conditional(EditOf(number)), context);
@@ -62,6 +69,10 @@ public sealed record Numbering(string Counter, string Into)
         return (number, advanced.Error);
     }
 
+    /// <summary>0 if the member has no number yet. Some serializers write numbers as strings.</summary>
+    private static long? NumberIn(ReadOnlySpan<byte> member) =>
+        member.IsEmpty || member.SequenceEqual("null"u8) ? 0 : DocumentText.IntegerOf(member.Trim((byte)'"'));
+
     private static ReadOnlyMemory<byte> Unescape(string token) =>
         Encoding.UTF8.GetBytes(token.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal));
 
@@ -73,6 +84,9 @@ public sealed record Numbering(string Counter, string Into)
         foreach (var name in Names.Reverse()) step = new DocumentStep.Enter([new MemberStep(name, step)]);
         return new EditDocument(step);
     }
+
+    private OperationError NoNumber() =>
+        new(OperationProblem.WrongKind, $"'{Into}' has a value that is no integer. To overwrite it, set it to 0 first.", DataType.Document);
 
     private OperationError NoCounter() => new(
         OperationProblem.WrongKind,

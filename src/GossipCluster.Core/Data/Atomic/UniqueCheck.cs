@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
@@ -42,8 +41,6 @@ internal sealed class UniqueCheck(BucketDraft bucket)
 
                 foreach (var value in after.Where(value => !before.Contains(HashOf(value))))
                 {
-                    if (index.ComparedBytes > KeyCommand.ReplyBytesMax)
-                        return TooLarge("Too many long values have the same beginning", index);
                     if (await Claim(index, key, value) is { } refusal) return refusal;
                 }
             }
@@ -62,6 +59,7 @@ internal sealed class UniqueCheck(BucketDraft bucket)
     {
         var other = await index.FindOther(key, value);
         if (bucket.LacksIndex) return new OperationError(OperationProblem.NeedsState, $"{index.Name} is not built.", DataType.Document);
+        if (index.HasGivenUp) return TooLarge("Too many long values have the same beginning", index);
         if (other is not { } holder) return null;
 
         var sentence = $"Nothing was changed. \"{key.Name}\" would have the same value as \"{holder.Name}\" in the index {index.Name}.";

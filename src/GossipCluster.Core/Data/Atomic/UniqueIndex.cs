@@ -9,10 +9,16 @@ namespace GossipCluster.Core.Data.Atomic;
 /// <remarks>Both only name candidates. The drafted document says whether a key still has a value.</remarks>
 internal sealed class UniqueIndex(BucketDraft bucket, ReplicaIndex durable)
 {
+    private const long ComparedBytesMax = 32 << 20;
+
+    // They are candidates for every value, and have too many values to match any.
+    private readonly HashSet<Key> _unchecked = [];
+    private long _comparedBytes;
+
     public string Name => durable.Shape.Name;
 
-    /// <summary>The size of the candidates that were read.</summary>
-    public long ComparedBytes { get; private set; }
+    /// <summary>True if <see cref="FindOther"/> has left out candidates, because it has read too much.</summary>
+    public bool HasGivenUp { get; private set; }
 
     /// <inheritdoc cref="IndexShape.UniqueValuesIn"/>
     public List<byte[]>? ValuesIn(Key key, ReadOnlyMemory<byte> json) => durable.Shape.UniqueValuesIn(key.NameBytes, json);
@@ -39,11 +45,17 @@ internal sealed class UniqueIndex(BucketDraft bucket, ReplicaIndex durable)
         var candidates = durable.KeysWith(value, key).Concat(drafted.KeysWith(HashOf(key, value)));
         foreach (var other in candidates.Where(other => other != key && other.BucketPrefix.SequenceEqual(key.BucketPrefix)))
         {
+            if (_unchecked.Contains(other)) continue;
+
+            HasGivenUp = _comparedBytes > ComparedBytesMax;
+            if (HasGivenUp) return null;
+
             // Otherwise a later proposer with a slower clock would find the value twice.
             if (bucket.Rules.DeletesExpiredHolders) await bucket.Drafts.DeleteIfExpired(other, bucket.Now, bucket.Slicer);
 
-            ComparedBytes += bucket.Drafts.BytesOf(other);
-            if (await ValuesOf(other) is { } values && values.Exists(one => one.AsSpan().SequenceEqual(value))) return other;
+            _comparedBytes += bucket.Drafts.BytesOf(other);
+            if (await ValuesOf(other) is not { } values) _unchecked.Add(other);
+            else if (values.Exists(one => one.AsSpan().SequenceEqual(value))) return other;
         }
 
         return null;

@@ -205,7 +205,8 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         if (command.Operation.Needs is { } needed && shard.View.HasMemberWithout(needed)) return NeedsUpgrade(command.Type);
 
         // An older node that has joined after the declaration would propose the write without checking it.
-        var isChecked = command.Operation.AddsData && shard.View.HasUniqueIndex(command.Key);
+        var isChecked = shard.View.HasUniqueIndex(command.Key)
+            && command.Operation.WithoutConditions() is not (null or Operation.Delete or { IsRead: true });
         if (isChecked && shard.View.HasMemberWithout(Capability.Searches)) return NeedsUpgrade(command.Type);
 
         foreach (var admission in parts.Admissions)
