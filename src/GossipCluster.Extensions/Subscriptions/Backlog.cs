@@ -11,7 +11,7 @@ namespace GossipCluster.Extensions.Subscriptions;
 /// </code>
 /// The record of a document changes only while that document is taken.
 /// </remarks>
-internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, TimeProvider clock)
+internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, TimeProvider clock, int retriesMax)
 {
     public const int BatchCountMax = 512;
 
@@ -22,6 +22,10 @@ internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, Time
     private readonly Dictionary<DocumentId, Entry> _entries = [];
     private readonly Channel<Entry> _ready = Channel.CreateUnbounded<Entry>();
     private readonly HashSet<Entry> _resting = [];
+
+    // Failed documents take turns, so that slow failures cannot occupy all handlers.
+    private readonly Queue<Entry> _dueRetries = new();
+    private readonly HashSet<Entry> _runningRetries = [];
 
     // During a snapshot: the known documents that it has not shown yet.
     private HashSet<DocumentId>? _unseen;
@@ -89,7 +93,15 @@ internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, Time
         {
             _entries.Remove(taken.Id, out var entry);
             if (!ReferenceEquals(entry!.Latest, taken)) AddIfDifferent(entry.Latest);
+            _runningRetries.Remove(entry);
+            StartRetries();
         }
+    }
+
+    /// <summary>Returns how often a context of the document was refused since the last call of the handler.</summary>
+    public int CountBadContext(Notice taken)
+    {
+        lock (_gate) return ++_entries[taken.Id].BadContexts;
     }
 
     /// <summary>Tries a document again later. Returns the number of its attempts so far.</summary>
@@ -100,9 +112,12 @@ internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, Time
             var entry = _entries[taken.Id];
             entry.Attempts++;
             entry.HasFailed |= hasFailed;
+            if (hasFailed) entry.BadContexts = 0;
             entry.TicksLeft = 1 << Math.Min(entry.Attempts, DoublingsMax);
             if (entry.Latest.Tag == taken.Tag) _resting.Add(entry);
             else _ready.Writer.TryWrite(entry);
+            _runningRetries.Remove(entry);
+            StartRetries();
             return entry.Attempts;
         }
     }
@@ -114,10 +129,14 @@ internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, Time
             foreach (var entry in _resting)
             {
                 entry.TicksLeft--;
-                if (entry.TicksLeft == 0) _ready.Writer.TryWrite(entry);
+                if (entry.TicksLeft > 0) continue;
+
+                if (entry.HasFailed) _dueRetries.Enqueue(entry);
+                else _ready.Writer.TryWrite(entry);
             }
 
             _resting.RemoveWhere(entry => entry.TicksLeft == 0);
+            StartRetries();
         }
     }
 
@@ -129,6 +148,15 @@ internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, Time
             var since = _entries.Values.Select(entry => entry.Since).Append(isComparing ? _snapshotSince : clock.GetTimestamp()).Min();
             var failing = _entries.Values.Count(entry => entry.HasFailed);
             return new BacklogSummary(_entries.Count, failing, clock.GetElapsedTime(since), isComparing);
+        }
+    }
+
+    private void StartRetries()
+    {
+        while (_runningRetries.Count < retriesMax && _dueRetries.TryDequeue(out var entry))
+        {
+            _runningRetries.Add(entry);
+            _ready.Writer.TryWrite(entry);
         }
     }
 
@@ -148,6 +176,8 @@ internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, Time
         public long Since { get; init; }
 
         public int Attempts { get; set; }
+
+        public int BadContexts { get; set; }
 
         public int TicksLeft { get; set; }
 

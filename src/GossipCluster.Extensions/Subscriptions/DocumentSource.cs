@@ -37,9 +37,25 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
     public async Task<List<Reading>> ReadAsync(List<Notice> notices, CancellationToken cancel)
     {
         var readings = await ReadTogetherAsync(notices.FindAll(notice => !notice.Tag.IsAbsent), cancel);
+
+        // Each further read of an unavailable bucket would hold up the whole batch again.
+        var unavailable = new Dictionary<string, GossipClusterException>(StringComparer.Ordinal);
         foreach (var absent in notices.Where(notice => notice.Tag.IsAbsent).Chunk(DecidingReadsMax))
-            readings.AddRange(await Task.WhenAll(absent.Select(notice => ConfirmAsync(notice, cancel))));
+        {
+            var confirmed = await Task.WhenAll(absent.Select(ConfirmIfAvailableAsync));
+            readings.AddRange(confirmed);
+            foreach (var bucket in confirmed.GroupBy(reading => reading.Notice.Id.Bucket, StringComparer.Ordinal))
+            {
+                if (bucket.All(reading => reading is { Error: not null, HasBadContext: false }))
+                    unavailable[bucket.Key] = bucket.First().Error!;
+            }
+        }
+
         return readings;
+
+        Task<Reading> ConfirmIfAvailableAsync(Notice notice) => unavailable.TryGetValue(notice.Id.Bucket, out var error)
+            ? Task.FromResult(new Reading(notice) { Error = error })
+            : ConfirmAsync(notice, cancel);
     }
 
     /// <exception cref="JsonException">The document does not fit the class.</exception>

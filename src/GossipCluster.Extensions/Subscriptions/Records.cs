@@ -18,7 +18,9 @@ internal sealed class Records(IGossipCluster store, SubscriptionId subscription)
     private const string FenceKey = "fence";
     private const int PageCount = 64;
     private const int AttemptsMax = 3;
+    private const int PausesMax = 60;
 
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
     private static readonly string[] Pages = [.. Enumerable.Range(0, PageCount).Select(page => Invariant($"page-{page}"))];
 
     private readonly ConcurrentDictionary<DocumentId, Tag> _tags = new();
@@ -103,10 +105,27 @@ internal sealed class Records(IGossipCluster store, SubscriptionId subscription)
         AtomicItem[] guarded = [new(FenceKey) { IfMatch = _fenceTag }, .. changes];
         for (var attempt = 1; attempt <= AttemptsMax; attempt++)
         {
-            if (await Bucket.TryWriteAsync(guarded, cancel) is not null) return;
+            if (await TryWriteAsync(guarded, cancel)) return;
         }
 
         throw TakenOver();
+    }
+
+    /// <summary>Waits out a short outage, because a new worker would download all documents and repeat finished calls.</summary>
+    private async Task<bool> TryWriteAsync(AtomicItem[] items, CancellationToken cancel)
+    {
+        for (var pauses = 0; ; pauses++)
+        {
+            try
+            {
+                return await Bucket.TryWriteAsync(items, cancel) is not null;
+            }
+            catch (GossipClusterException failed)
+                when (failed is { Failure: not Failure.Refused, MayHaveBeenApplied: false } && pauses < PausesMax)
+            {
+                await Task.Delay(Pause, cancel);
+            }
+        }
     }
 
     private string PageOf(DocumentId id) => Pages[SHA256.HashData(Encoding.UTF8.GetBytes(NameOf(id)))[0] % PageCount];

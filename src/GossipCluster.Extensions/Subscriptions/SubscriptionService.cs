@@ -46,7 +46,7 @@ internal sealed class SubscriptionService<T, THandler>(IServiceProvider services
         await records.ClaimAsync(lease, cancel);
         await records.LoadAsync(cancel);
 
-        var backlog = new Backlog(records.Tags, _store.Clock);
+        var backlog = new Backlog(records.Tags, _store.Clock, retriesMax: Math.Max(1, options.ConcurrencyMax / 2));
         backlog.BeginSnapshot();
         _status.Started(backlog, lease.Fence);
         try

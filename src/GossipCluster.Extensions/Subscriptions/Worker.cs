@@ -20,7 +20,7 @@ internal sealed class Worker<T>(
     private readonly Channel<Reading> _opened = Channel.CreateBounded<Reading>(options.ConcurrencyMax);
     private readonly Channel<(Notice Notice, Tag Tag)> _handled = Channel.CreateBounded<(Notice, Tag)>(2 * Backlog.BatchCountMax);
 
-    /// <summary>Runs until it is cancelled or a step fails. No call of the handler is running when it ends.</summary>
+    /// <summary>Runs until it is cancelled or a step fails.</summary>
     public async Task RunAsync(long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken cancel)
     {
         using var working = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -35,7 +35,10 @@ internal sealed class Worker<T>(
         ];
         var ended = await Task.WhenAny([closer, .. steps]);
         await working.CancelAsync();
-        await Task.WhenAll(steps).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // A call that ignores its token must not keep the lease for ever.
+        await Task.WhenAll(steps).WaitAsync(options.LeaseDuration, CancellationToken.None)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // Otherwise each deployment would repeat the calls that had just finished.
         _handled.Writer.Complete();
@@ -100,10 +103,10 @@ internal sealed class Worker<T>(
 
     private void ReadLater(Reading reading)
     {
-        var attempts = backlog.Postpone(reading.Notice, hasFailed: false);
-
         // The next worker gets new contexts with its snapshot.
-        if (reading.HasBadContext && attempts >= BadContextAttemptsMax) throw reading.Error!;
+        if (reading.HasBadContext && backlog.CountBadContext(reading.Notice) >= BadContextAttemptsMax) throw reading.Error!;
+
+        backlog.Postpone(reading.Notice, hasFailed: false);
     }
 
     private async Task HandleAsync(long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken cancel)

@@ -92,6 +92,43 @@ public sealed class SubscriptionTests : ApplicationTest
     }
 
     [Fact]
+    public async Task Slow_retries_leave_room_for_other_documents()
+    {
+        var never = new TaskCompletionSource();
+        var failed = new ConcurrentDictionary<string, bool>(StringComparer.Ordinal);
+        var retries = 0;
+        await PutAsync([.. Enumerable.Range(0, 20).Select(number => $"bad{number}")]);
+        await using var subscriber = await SubscribeAsync(changed =>
+        {
+            if (changed.Key == "good") return _mirror.HandleAsync(changed);
+            if (failed.TryAdd(changed.Key, true)) throw new TimeoutException();
+            Interlocked.Increment(ref retries);
+            return never.Task;
+        });
+        await SoonAsync(true, () => Task.FromResult(retries >= 8));
+
+        await PutAsync("good");
+
+        await _mirror.WaitForAsync("b/good=1");
+        Assert.Equal(8, retries);
+    }
+
+    [Fact]
+    public async Task A_short_outage_after_a_call_does_not_repeat_it()
+    {
+        await PutAsync("k");
+        var refusalsLeft = ((GossipClusterClient)Node.Client).Options.SingleAddressAttempts;
+        using var client = ClientThrough(_ => !_mirror.Calls.IsEmpty && Interlocked.Decrement(ref refusalsLeft) >= 0
+            ? throw new HttpRequestException(HttpRequestError.ConnectionError)
+            : Task.FromResult<HttpResponseMessage?>(null));
+
+        await using var subscriber = await Subscriber.StartAsync<Note>(client, _mirror.HandleAsync);
+
+        await subscriber.WaitIdleAsync();
+        Assert.Single(_mirror.Calls);
+    }
+
+    [Fact]
     public async Task An_outbox_deletes_only_the_state_that_was_handled_and_keeps_no_record()
     {
         var sent = new ConcurrentQueue<string>();
