@@ -58,7 +58,12 @@ public sealed class ShopOutboxTests : IDisposable
     {
         var program = typeof(shop::Program).Assembly.Location;
         string[] arguments = [program, "three", $"--port={new Uri(shops[0]).Port}", $"--SendsMail={sendsMail}"];
-        var start = new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = _folder, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("dotnet", arguments)
+        {
+            WorkingDirectory = _folder,
+            RedirectStandardOutput = true,
+            UseShellExecute = false,
+        };
         using var launcher = Platform.Start(start);
         var log = launcher.StandardOutput.ReadToEndAsync(Cancel);
         try

@@ -29,7 +29,7 @@ internal sealed class FeedWatch : IFeedWatch
     private readonly List<(int Partition, CoordinationMessage.FeedPart Part)> _unacknowledged = [];
     private List<FeedEvent> _own = [];
     private CatchUpRequest _request;
-    private IReadOnlyDictionary<int, DotSet>? _base;
+    private Dictionary<int, DotSet>? _base;
     private TaskCompletionSource? _waiter;
     private bool _isReset;
     private int _missed;

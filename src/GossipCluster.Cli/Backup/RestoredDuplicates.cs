@@ -1,7 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
-using GossipCluster.Commands;
 using GossipCluster.Core.Data.Indexes;
 
 namespace GossipCluster.Cli.Backup;

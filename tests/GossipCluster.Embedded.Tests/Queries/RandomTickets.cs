@@ -58,10 +58,12 @@ internal sealed class RandomTickets(Random random)
             t => t.Assignee != null && t.Assignee.StartsWith(text, StringComparison.OrdinalIgnoreCase),
             t => string.Equals(t.Assignee, maybe, StringComparison.OrdinalIgnoreCase),
             t => text.Equals(t.Title, StringComparison.OrdinalIgnoreCase),
+#pragma warning disable CA1862, CA2251 // Applications write these forms, so the builder must translate them.
             t => t.Title.ToLowerInvariant() == text, t => t.Title.ToUpperInvariant() == text,
             t => maybe == null || t.Title == maybe.Trim(),
             WithAnyOperator(t => string.CompareOrdinal(t.Assignee, maybe) == 0),
             WithAnyOperator(t => string.CompareOrdinal(maybe, t.Title) == 0));
+#pragma warning restore CA1862, CA2251
     }
 
     private Predicate OnCollections()

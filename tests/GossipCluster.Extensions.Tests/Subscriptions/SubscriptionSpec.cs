@@ -26,7 +26,7 @@ public sealed class SubscriptionSpec : ClusterTest
 
         foreach (var node in cluster) await node.KillAsync();
         foreach (var node in cluster) await node.RestartAsync();
-        foreach (var node in cluster) await node.WaitReadyAsync(Patience);
+        foreach (var node in cluster) await node.WaitReadyAsync(Patience, Cancel);
         await cluster.Links.HealAllAsync();
         await subscriber.WaitIdleAsync();
 

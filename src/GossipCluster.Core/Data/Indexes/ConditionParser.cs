@@ -78,7 +78,7 @@ internal sealed class ConditionParser
         return ValueSet.Between(low, [.. low, byte.MaxValue]);
     }
 
-    private static Condition IsMissing(Operand operand, JsonElement json) => json.ValueKind switch
+    private static Condition.Test IsMissing(Operand operand, JsonElement json) => json.ValueKind switch
     {
         JsonValueKind.True => new Condition.Test(operand, ValueSet.Missing),
         JsonValueKind.False => new Condition.Test(operand, ValueSet.Missing.Complement()),

@@ -1,6 +1,5 @@
 using System.Text;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Indexes;

@@ -2,7 +2,6 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Core.Shards.Queries;
 

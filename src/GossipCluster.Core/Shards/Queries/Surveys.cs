@@ -1,7 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Core.Shards.Queries;
 

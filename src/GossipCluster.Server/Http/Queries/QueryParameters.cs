@@ -35,9 +35,9 @@ internal sealed class QueryParameters
 
     public Refusal? AddUrl(IQueryCollection url)
     {
-        foreach (var (name, values) in url)
+        foreach (var name in Names.Union(url.Keys, StringComparer.OrdinalIgnoreCase))
         {
-            foreach (var value in values)
+            foreach (var value in url[name])
             {
                 if (Add(name, value ?? string.Empty) is { } refusal) return refusal;
             }

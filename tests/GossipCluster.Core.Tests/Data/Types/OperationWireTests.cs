@@ -55,6 +55,7 @@ public sealed class OperationWireTests
                     "a", new Operation.Conditional(new Operation.Increment(1)) { IfMatch = [7] }, new TimeToLive(TimeToLive.Never), true),
                 new BatchStep("b", new Operation.Conditional(Inner: null), TimeToLive: null, ReturnsValue: false),
             ]),
+        new FindDuplicates("unique(/mail)", previous: default),
         .. Devices.DeviceFormsTests.Operations,
     ];
 
