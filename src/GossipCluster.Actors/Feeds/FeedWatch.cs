@@ -29,7 +29,7 @@ internal sealed class FeedWatch : IFeedWatch
     private readonly List<(int Partition, CoordinationMessage.FeedPart Part)> _unacknowledged = [];
     private List<FeedEvent> _own = [];
     private CatchUpRequest _request;
-    private Dictionary<int, DotSet>? _base;
+    private IReadOnlyDictionary<int, DotSet>? _base;
     private TaskCompletionSource? _waiter;
     private bool _isReset;
     private int _missed;
@@ -45,7 +45,7 @@ internal sealed class FeedWatch : IFeedWatch
         _wanted = _prefix.IsEmpty ? static _ => true : key => _hub.Scope.HasPrefix(key, _prefix.Span);
 
         // Version 0.5 gives the watcher of an atomic bucket the clocks of all partitions.
-        _base = request.From?.Clocks.Where(clock => hub.Partitions.Contains(clock.Key)).ToDictionary();
+        _base = request.From?.Clocks.Where(clock => hub.Partitions.Contains(clock.Key)).ToDictionary().AsReadOnly();
         _isReset = request.IsForeign && !hub.Scope.IsKey;
         _request = new CatchUpRequest(1, (request.Snapshot || request.IsForeign) && _base is null, _base);
         lock (hub.Gate)
