@@ -59,8 +59,8 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
         if (IsMemberRemoved(item)) return true;
 
         // Without any version, the original value in the text would show again.
-        if (!DocumentPath.HolderOf(item.Path).IsEmpty)
-            return IsSupersededWith(item, DocumentPath.ParentOf(item.Path)) || HasSuccessor(item, stamp: null);
+        if (DocumentPath.HolderOf(item.Path) is { IsEmpty: false } holder)
+            return IsParentSuperseded(item, holder) || HasSuccessor(item, stamp: null);
 
         var parent = DocumentPath.ParentOf(item.Path);
         if (parent.IsEmpty) return HasSuccessor(item, stamp: null);
@@ -125,15 +125,33 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
         _hasSuperseded && new DocumentItem(item.Payload) is { Id.IsEmpty: false, Text: [(byte)'[', ..] } array
         && tree.AnyAt(SupersededPath(node, array.Id));
 
-    /// <summary>True if the write was superseded at this place, or at one above it.</summary>
-    private bool IsSupersededWith(in ItemView version, ReadOnlySpan<byte> place)
+    /// <summary>For an edit of a text. A write that has superseded a rival text, and not this one, does not hide it.</summary>
+    private bool IsParentSuperseded(in ItemView edit, ReadOnlySpan<byte> holder)
+    {
+        var parent = DocumentPath.ParentOf(edit.Path);
+        if (!IsSupersededWith(edit, parent)) return false;
+        if (IsSupersededWith(edit, parent, lengthMin: holder.Length + 1)) return true;
+
+        foreach (ref readonly var text in tree.From(DocumentPath.VersionsAt(holder)))
+        {
+            if (!text.Path.StartsWith(holder) || text.Path[holder.Length] > ItemPath.Element) break;
+
+            var isOwner = new DocumentItem(edit.Payload).BelongsTo(new DocumentItem(text.Payload).Stamp);
+            if (isOwner && !IsHidden(text, Cause.Removal)) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>True if the write was superseded at this place, or at one above it whose path has at least this length.</summary>
+    private bool IsSupersededWith(in ItemView version, ReadOnlySpan<byte> place, int lengthMin = 0)
     {
         if (!_hasSuperseded || new DocumentItem(version.Payload).Id is not { IsEmpty: false } id) return false;
 
         var note = SupersededPath(place, id);
         for (var end = 1; end > 0; end = DocumentPath.EndOfMember(place, end))
         {
-            if (tree.AnyAt(note.AsSpan(..^(place.Length - end)))) return true;
+            if (end >= lengthMin && tree.AnyAt(note.AsSpan(..^(place.Length - end)))) return true;
         }
 
         return false;

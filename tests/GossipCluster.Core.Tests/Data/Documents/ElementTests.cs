@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
@@ -76,6 +77,25 @@ public sealed class ElementTests
 
         Assert.Equal("{'l':[{'a':2}]}", TextAt(_copies.B));
         Assert.Equal("[]", After(Edit("/l/~={}", Remove)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_retry_stays_in_a_text_that_the_delete_has_not_seen(bool isWhole)
+    {
+        const string First = "{'l':[{'a':1}]}";
+        var create = isWhole ? new EditDocument(Whole(First)) : Put(First);
+        _copies.Write(_copies.A, create);
+        _copies.Write(_copies.B, create);
+        _copies.Write(_copies.B, Edit("/l/~={}/a", Set("2")));
+
+        var id = _copies.NewId();
+        _copies.Write(_copies.A, Edit("/l/~={}/a", Set("3")), id);
+        _copies.Write(_copies.A, Operation.Delete.Instance);
+        _copies.Write(_copies.B, Edit("/l/~={}/a", Set("3")), id);
+
+        Assert.Equal("{'l':[{'a':3}]}", _copies.Settled());
     }
 
     [Fact]
