@@ -13,20 +13,25 @@ public sealed partial class OfflineBucket
     /// <summary>Reads a document with the waiting changes applied. Returns the default of the type if it does not exist.</summary>
     /// <exception cref="JsonException">The document does not fit the class.</exception>
     /// <exception cref="GossipClusterException">The document is too large for devices.</exception>
-    public Task<T?> ReadAsync<T>(string key, CancellationToken cancel = default) =>
-        Task.Run(() => TextOf(key) is { } text ? Parse<T>(key, text) : default, cancel);
+    public Task<T?> ReadAsync<T>(string key, CancellationToken cancel = default)
+    {
+        KeyPrefixAttribute.RequireFor(typeof(T), key);
+        return Task.Run(() => TextOf(key) is { } text ? Parse<T>(key, text) : default, cancel);
+    }
 
     /// <summary>The keys that start with a prefix, in ordinal order.</summary>
     public IReadOnlyList<string> Keys(string prefix = "") => Copy.Use(rules => rules.Keys(prefix));
 
     /// <summary>The documents whose keys start with a prefix, in the order of the keys. Each is read when it is enumerated.</summary>
+    /// <remarks>Keys outside the <see cref="KeyPrefixAttribute"/> of the class are left out.</remarks>
     /// <inheritdoc cref="ReadAsync" path="/exception"/>
     public IEnumerable<T> All<T>(string prefix = "") => Entries<T>(prefix).Select(entry => entry.Value);
 
     /// <summary>Like <see cref="All"/>, with the keys.</summary>
     public IEnumerable<KeyValuePair<string, T>> Entries<T>(string prefix = "")
     {
-        foreach (var key in Keys(prefix))
+        var ofClass = KeyPrefixAttribute.Of(typeof(T)) ?? string.Empty;
+        foreach (var key in Keys(prefix).Where(one => one.StartsWith(ofClass, StringComparison.Ordinal)))
         {
             if (TextOf(key) is { } text) yield return KeyValuePair.Create(key, Parse<T>(key, text));
         }

@@ -30,8 +30,11 @@ public sealed class DocumentTransaction
 
     /// <summary>Changes members of a document. Its guards, and that the document exists, are conditions of the transaction.</summary>
     /// <remarks>Computed members are stored again after the commit. <c>RunTransactionAsync</c> stores them in the commit.</remarks>
-    public DocumentTransaction Update<T>(string key, Action<DocumentChange<T>> change, string? ifMatch = null) =>
-        Add(new AtomicItem(key) { IfMatch = ifMatch ?? "*" }, DocumentChange<T>.Of(change, _json));
+    public DocumentTransaction Update<T>(string key, Action<DocumentChange<T>> change, string? ifMatch = null)
+    {
+        KeyPrefixAttribute.RequireFor(typeof(T), key);
+        return Add(new AtomicItem(key) { IfMatch = ifMatch ?? "*" }, DocumentChange<T>.Of(change, _json));
+    }
 
     /// <summary>Stores the next number of a counter in a document, which must exist at this step. Numbers have no gaps.</summary>
     /// <param name="key">The document.</param>

@@ -50,6 +50,7 @@ public sealed partial class DocumentType
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentNullException.ThrowIfNull(edit);
+        edit = KeyPrefixAttribute.Guard(key, edit);
         options = (options ?? EditOptions.None).WithDefault(Mode ?? (_client as GossipClusterClient)?.Options.EditMode);
         var run = new DocumentEdit<T>(_client, new DataKey(_name, bucket, key), _json, edit, options) { Initial = initial };
         return run.RunAsync(cancel);

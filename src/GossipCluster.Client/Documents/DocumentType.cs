@@ -42,8 +42,11 @@ public sealed partial class DocumentType : BucketType<JsonElement>
 
     /// <summary>Reads a document. If the key does not exist, the value is the default of its type.</summary>
     /// <exception cref="JsonException">The document does not fit the class.</exception>
-    public Task<Datum<T>> ReadAsync<T>(string bucket, string key, ReadOptions? options = null, CancellationToken cancel = default) =>
-        ReadAsAsync(bucket, key, document => Parse<T>(document, bucket, key), none: default!, options, cancel);
+    public Task<Datum<T>> ReadAsync<T>(string bucket, string key, ReadOptions? options = null, CancellationToken cancel = default)
+    {
+        KeyPrefixAttribute.RequireFor(typeof(T), key);
+        return ReadAsAsync(bucket, key, document => Parse<T>(document, bucket, key), none: default!, options, cancel);
+    }
 
     /// <summary>Stores a whole document, and removes all other members. If the key is null, the node generates one.</summary>
     /// <exception cref="ArgumentException">The value is not serialized as a JSON object.</exception>
@@ -72,6 +75,7 @@ public sealed partial class DocumentType : BucketType<JsonElement>
     public Task<Written<T>> UpdateAsync<T>(
         string bucket, string key, Action<DocumentChange<T>> change, WriteOptions? options = null, CancellationToken cancel = default)
     {
+        KeyPrefixAttribute.RequireFor(typeof(T), key);
         var typed = DocumentChange<T>.Of(change, _json);
         var address = new DataKey(_name, bucket, key);
         options ??= WriteOptions.None;
@@ -102,8 +106,11 @@ public sealed partial class DocumentType : BucketType<JsonElement>
 
     /// <summary>Reports changes as objects. A document that does not fit the class is <see cref="WatchEventKind.Unreadable"/>.</summary>
     public IAsyncEnumerable<WatchEvent<T>> WatchAsync<T>(
-        string bucket, string? key = null, WatchOptions? options = null, CancellationToken cancel = default) =>
-        WatchAsAsync(bucket, key, changed => Parse<T>(changed.Value, bucket, changed.Key), WithKeyPrefix<T>(key, options), cancel);
+        string bucket, string? key = null, WatchOptions? options = null, CancellationToken cancel = default)
+    {
+        if (key is not null) KeyPrefixAttribute.RequireFor(typeof(T), key);
+        return WatchAsAsync(bucket, key, changed => Parse<T>(changed.Value, bucket, changed.Key), WithKeyPrefix<T>(key, options), cancel);
+    }
 
     internal T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
 

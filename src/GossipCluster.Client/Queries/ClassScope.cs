@@ -12,15 +12,20 @@ internal sealed class ClassScope(Type type, DocumentJson json)
     /// <summary>Empty if the class has none.</summary>
     public string KeyPrefix => _prefix ?? string.Empty;
 
+    private bool IsKnownByKey => !type.IsAbstract && type.IsDefined(typeof(KeyPrefixAttribute), inherit: false);
+
+    private Discriminator? Selector =>
+        field ??= _discriminator is not null && IsKnownByKey ? _discriminator with { MayBeMissing = true } : _discriminator;
+
     public Condition ToCondition()
     {
         var keys = KeyPrefix.Length == 0 ? Condition.True : new Condition.Prefix(Subject.Key, KeyPrefix);
-        if (_discriminator is null) return keys;
-
-        var isKnownByKey = !type.IsAbstract && type.IsDefined(typeof(KeyPrefixAttribute), inherit: false);
-        var discriminator = isKnownByKey ? _discriminator with { MayBeMissing = true } : _discriminator;
-        return Condition.AllOf(keys, discriminator.At(string.Empty));
+        return Selector is { } selector ? Condition.AllOf(keys, selector.At(string.Empty)) : keys;
     }
+
+    /// <summary>True if a query of the class would find the document.</summary>
+    public bool Selects(string key, JsonElement document) =>
+        Includes(key, document) && (Selector is not { MayBeMissing: false } needed || document.TryGetProperty(needed.Name, out _));
 
     /// <summary>False if a document is known to have another class. Version 0.5 has stored subclasses without a discriminator.</summary>
     public bool Includes(string key, JsonElement document) =>

@@ -3,22 +3,50 @@ namespace GossipCluster.Client.Queries;
 /// <summary>Turns the name of an index that a node proposes into the C# that declares it.</summary>
 internal static class IndexAdvice
 {
-    public static string For(string? index, Type type, IReadOnlyList<QueryMember> used)
+    public static string For(string? index, string bucketType, Type type, Search search, IReadOnlyList<QueryMember> used)
     {
+        var query = $"this query of {type.Name} in the bucket type '{bucketType}'";
         if (index is null)
         {
-            return $"No index of members can narrow this query of {type.Name}. Add a condition with == or list.Contains. "
+            var cure = HasAlternatives(search.Where, used)
+                ? "Alternatives with || need one member in common. Run one query for each, or add a condition with &&."
+                : "Add a condition with == or list.Contains.";
+            return $"No index of members can narrow {query}. {cure} "
                 + $"Or index only its results, with DocumentIndex.On<{type.Name}>(its order).Where(its condition). "
-                + "Or read a whole index, with QueryOptions.Index.";
+                + WholeIndexFor(search.Order, type, used);
         }
 
         var line = PartsOf(index, used) switch
         {
             _ when index == IndexQuery.KeyIndex => "documents.AddKeyIndexAsync()",
             { } parts => $"documents.AddIndexAsync({DeclarationOf(type, parts)})",
-            _ => $"store.AddIndexesAsync(bucketType, [{Scalars.Of(index).GetRawText()}])",
+            _ => $"store.AddIndexesAsync({Scalars.Of(bucketType).GetRawText()}, [{Scalars.Of(index).GetRawText()}])",
         };
-        return $"No index fits this query of {type.Name}. Declare one: await {line};";
+        return $"No index fits {query}. Declare one: await {line};";
+    }
+
+    /// <summary>The condition of one nested member also has alternatives, but those test its parents.</summary>
+    private static bool HasAlternatives(Condition condition, IReadOnlyList<QueryMember> used)
+    {
+        if (condition is Condition.And all) return Array.Exists(all.Parts, part => HasAlternatives(part, used));
+
+        var tested = condition.Tests().Select(test => test.Subject.Pointer);
+        var named = used.Select(member => (member.Collection ?? member).Subject.Pointer);
+        return tested.Intersect(named, StringComparer.Ordinal).Skip(1).Any();
+    }
+
+    private static string WholeIndexFor(IReadOnlyList<SortPart> order, Type type, IReadOnlyList<QueryMember> used)
+    {
+        if (order.Count == 0) return "Or read a whole index, with QueryOptions.Index.";
+
+        var name = "IndexQuery.KeyIndex";
+        if (order[0].Subject != Subject.Key)
+        {
+            var parts = order.Select(part => new Part(used.Last(member => member.Subject == part.Subject), part.Descends));
+            name = $"{DeclarationOf(type, [.. parts])}.ToName()";
+        }
+
+        return $"Or declare the index of its order, and read all of it: .With(new QueryOptions {{ Index = {name} }})";
     }
 
     /// <summary>Null if the name has a part that no expression names, such as a discriminator.</summary>

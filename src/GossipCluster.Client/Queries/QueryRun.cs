@@ -73,7 +73,7 @@ internal sealed class QueryRun
         }
         catch (GossipClusterException refused) when (refused.Title == Problem.NoSuchIndex && _options.Index is null)
         {
-            throw refused.Saying(IndexAdvice.For(refused.MissingIndex, _class, _used));
+            throw refused.Saying(IndexAdvice.For(refused.MissingIndex, _bucket.BucketType, _class, _search, _used));
         }
     }
 

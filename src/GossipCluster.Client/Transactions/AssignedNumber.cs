@@ -19,6 +19,16 @@ public sealed class AssignedNumber
         if ((MemberType != typeof(int) && MemberType != typeof(long)) || !IsStoredProperty(_member))
             throw new ArgumentException($"'{member}' must be an int or long that is not computed, and in no collection.", nameof(member));
 
+        var type = member.Parameters[0].Type;
+        KeyPrefixAttribute.RequireFor(type, key);
+        RequireOutsidePrefixes(counter, type);
+        if (NumberDependents.FirstOf(_member) is { } stale)
+        {
+            throw new NotSupportedException(
+                $"{stale} is computed from the number, so it would be stored before the cluster assigns that. "
+                + "Mark it with [JsonIgnore], and use the number in queries.");
+        }
+
         Item = new AtomicItem(key) { Number = (counter, _member.Pointer) };
     }
 
@@ -49,6 +59,19 @@ public sealed class AssignedNumber
         {
             // The object does not take the number. The transaction has committed, so it must not seem to have failed.
         }
+    }
+
+    private static void RequireOutsidePrefixes(string counter, Type type)
+    {
+        if (KeyPrefixAttribute.Of(type) is not { Length: > 0 } prefix) return;
+        if (counter.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            throw new ArgumentException(
+                $"The counter '{counter}' would count as a {type.Name}. Give it a key outside the [KeyPrefix] '{prefix}'.",
+                nameof(counter));
+        }
+
+        RequireOutsidePrefixes(counter, type.BaseType!);
     }
 
     private static bool IsStoredProperty(DocumentMember member) =>

@@ -31,6 +31,7 @@ public sealed class ObjectTransaction
     public async Task<T?> ReadAsync<T>(string key)
         where T : class
     {
+        KeyPrefixAttribute.RequireFor(typeof(T), key);
         lock (_gate)
         {
             if (EntryOf(key) is { IsKnown: true } known) return known.ValueAs<T>();
@@ -54,6 +55,7 @@ public sealed class ObjectTransaction
         where T : class
     {
         ArgumentNullException.ThrowIfNull(document);
+        KeyPrefixAttribute.Require(key, document);
         lock (_gate) EntryOf(key).Store(document, timeToLive);
     }
 

@@ -126,7 +126,7 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
         store.ReadJsonAsync(KeyOf(notice.Id), new ReadOptions { Decides = true, AtLeast = notice.Context }, cancel);
 
     private Tag TagOf(DocumentId id, JsonElement value) =>
-        value.ValueKind == JsonValueKind.Object && _class.Includes(id.Key, value) ? Tag.Of(value) : Tag.Absent;
+        value.ValueKind == JsonValueKind.Object && _class.Selects(id.Key, value) ? Tag.Of(value) : Tag.Absent;
 
     private DataKey KeyOf(DocumentId id) => new(subscription.BucketType, id.Bucket, id.Key);
 }

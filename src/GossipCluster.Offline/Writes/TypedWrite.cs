@@ -21,6 +21,7 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     /// <summary>The first write does nothing, unless a stored value needs a repair before it can take the change.</summary>
     public static TypedWrite[] Update<T>(string key, JsonObject? initial, Action<DocumentChange<T>> change, DocumentJson json)
     {
+        KeyPrefixAttribute.RequireFor(typeof(T), key);
         var typed = DocumentChange<T>.Of(change, json);
         return
         [
@@ -47,6 +48,7 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     {
         ArgumentNullException.ThrowIfNull(edit);
         KeyPrefixAttribute.Require(key, initial);
+        edit = KeyPrefixAttribute.Guard(key, edit);
         return new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { CallsBack = true };
 
         Step[] Fit(JsonObject? shown)

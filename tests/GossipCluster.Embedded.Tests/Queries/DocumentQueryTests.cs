@@ -147,6 +147,77 @@ public sealed class DocumentQueryTests : IDisposable
     }
 
     [Fact]
+    public async Task No_call_reads_or_changes_a_key_outside_the_prefix_of_its_class()
+    {
+        const string Key = "user/1";
+        await PutAsync(Key, new User("ann"));
+        Func<Task>[] calls =
+        [
+            () => Documents.ReadAsync<Ticket>("b", Key, cancel: Cancel),
+            () => Documents.EditAsync<Ticket>("b", Key, t => t.Priority = 5, cancel: Cancel),
+            () => Documents.IncrementAsync<Ticket>("b", Key, t => t.Priority, cancel: Cancel),
+            () => Documents.AppendAsync<Ticket, Part>("b", Key, t => t.Parts, new Part("tea"), cancel: Cancel),
+            () => Documents.RunTransactionAsync("b", transaction => transaction.ReadAsync<Ticket>(Key), cancel: Cancel),
+        ];
+
+        foreach (var call in calls) await Assert.ThrowsAsync<ArgumentException>("key", call);
+        Assert.Throws<ArgumentException>("key", () => Documents.WatchAsync<Ticket>("b", Key, cancel: Cancel));
+        Assert.Throws<ArgumentException>("key", () => Documents.Transaction("b").Update<Ticket>(Key, one => one.Set(t => t.Priority, 5)));
+        Assert.Equal(new User("ann"), (await Documents.ReadAsync<User>("b", Key, cancel: Cancel)).Value);
+    }
+
+    [Fact]
+    public async Task A_condition_that_narrows_nothing_gets_the_cure_for_its_cause()
+    {
+        await Documents.AddIndexAsync(DocumentIndex.On<Ticket>(t => t.Created), Cancel);
+        await PutAsync("ticket/1", new Ticket());
+        var ordered = Tickets.Where(t => t.Priority > 1).OrderByDescending(t => t.Created);
+
+        var either = await Assert.ThrowsAsync<GossipClusterException>(
+            () => Tickets.Where(t => t.Assignee == "ann" || t.Title == "ann").CountAsync(Cancel));
+        var wide = await Assert.ThrowsAsync<GossipClusterException>(() => ordered.ToListAsync(Cancel));
+
+        Assert.Contains("need one member in common. Run one query for each", either.Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("||", wide.Message, StringComparison.Ordinal);
+        Assert.EndsWith(
+            ".With(new QueryOptions { Index = DocumentIndex.On<Ticket>(t => t.Created).ToName() })",
+            wide.Message,
+            StringComparison.Ordinal);
+        var whole = new QueryOptions { Index = DocumentIndex.On<Ticket>(t => t.Created).ToName(TicketJson.Default) };
+        Assert.Single(await ordered.With(whole).ToListAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task A_sum_can_replace_null_only_with_zero()
+    {
+        await Documents.AddKeyIndexAsync(Cancel);
+        await PutAsync("ticket/1", new Ticket { Rank = 4 });
+        await PutAsync("ticket/2", new Ticket());
+
+        Assert.Equal(4L, await Tickets.SumAsync(t => t.Rank ?? 0, Cancel));
+        Assert.Equal(4m, await Tickets.SumAsync(t => t.Rank ?? 0m, Cancel));
+        await Assert.ThrowsAsync<NotSupportedException>(() => Tickets.SumAsync(t => t.Rank ?? 1, Cancel));
+    }
+
+    [Theory]
+    [InlineData("""{"where":{"/assignee":"ann"}""")]
+    [InlineData("""{"where":{"/assignee":"ann"},"order":"desc(/created)" """)]
+    public async Task A_query_without_a_class_is_told_the_scope_that_uses_the_index_of_one(string start)
+    {
+        const string Scope = """{"$key":{"prefix":"ticket/"}}""";
+        await Documents.AddIndexAsync(DocumentIndex.On<Ticket>(t => t.Assignee, t => t.Created), Cancel);
+        await PutAsync("ticket/1", new Ticket { Assignee = "ann" });
+
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => SearchAsync(start + "}"));
+        var found = await SearchAsync($"{start},\"scope\":{Scope}}}");
+
+        Assert.Contains($"(/assignee,/created), by adding its condition as 'scope': {Scope}", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(1, found.GetProperty("results").GetArrayLength());
+
+        Task<JsonElement> SearchAsync(string body) => _node.Client.SearchJsonAsync("documents", "b", body, new QueryOptions(), Cancel);
+    }
+
+    [Fact]
     public async Task A_declared_unique_index_constrains_only_its_class()
     {
         var byEmail = DocumentIndex.On<User>(user => user.Email.ToLowerInvariant()).Unique().ToName(TicketJson.Default);
@@ -175,7 +246,9 @@ public sealed class DocumentQueryTests : IDisposable
         DocumentQuery<Ticket> query, DocumentIndex<Ticket> index, [CallerArgumentExpression(nameof(index))] string source = "")
     {
         var refused = await Assert.ThrowsAsync<GossipClusterException>(() => query.ToListAsync(Cancel));
-        Assert.Equal($"No index fits this query of Ticket. Declare one: await documents.AddIndexAsync({source});", refused.Message);
+        Assert.Equal(
+            $"No index fits this query of Ticket in the bucket type 'documents'. Declare one: await documents.AddIndexAsync({source});",
+            refused.Message);
 
         await Documents.AddIndexAsync(index, Cancel);
         Assert.Single(await query.ToListAsync(Cancel));

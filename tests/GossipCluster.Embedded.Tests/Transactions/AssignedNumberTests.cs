@@ -94,6 +94,36 @@ public sealed partial class AssignedNumberTests : IAsyncLifetime
     }
 
     [Fact]
+    public void A_stored_member_cannot_be_computed_from_the_number()
+    {
+        var transaction = Desk.Transaction("b");
+
+        var refused = Assert.Throws<NotSupportedException>(() => transaction.AssignNumber<Labelled>("a", one => one.Number, "c", out _));
+        Assert.Throws<NotSupportedException>(() => transaction.AssignNumber<Folder>("a", one => one.Ticket.Number, "c", out _));
+        Assert.Throws<NotSupportedException>(() => transaction.AssignNumber<Folder>("a", one => one.Number, "c", out _));
+
+        Assert.StartsWith("Labelled.Label is computed", refused.Message, StringComparison.Ordinal);
+        Assert.Contains("[JsonIgnore]", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Ignored_and_unrelated_computed_members_allow_a_number()
+    {
+        await Desk.Transaction("b")
+            .Create("bill/a", new Bill("ann"))
+            .AssignNumber<Bill>("bill/a", bill => bill.Number, "bills", out _)
+            .CommitAsync(cancel: Cancel);
+
+        Assert.Equal("INV-1", (await Desk.ReadAsync<Bill>("b", "bill/a", cancel: Cancel)).Value?.Label);
+    }
+
+    [Theory]
+    [InlineData("bill/a", "bill/numbers", "counter")]
+    [InlineData("flight/a", "bills", "key")]
+    public void The_document_must_be_inside_the_prefix_and_the_counter_outside(string key, string counter, string wrong) =>
+        Assert.Throws<ArgumentException>(wrong, () => Desk.Transaction("b").AssignNumber<Bill>(key, bill => bill.Number, counter, out _));
+
+    [Fact]
     public async Task A_counter_outlives_the_documents_of_its_type()
     {
         const string Type = """{"props":{"datatype":"document","atomic":true,"ttl":600}}""";
@@ -156,6 +186,32 @@ public sealed partial class AssignedNumberTests : IAsyncLifetime
         public Ticket Ticket { get; init; } = new(0);
     }
 
+    private sealed record Labelled(string Pilot, long Number = 0)
+    {
+        public string Label => $"INV-{Number}";
+    }
+
+    private sealed record Folder(Ticket Ticket, long? Number)
+    {
+        public bool IsDraft => Number is null;
+
+        public bool HasTicket => Ticket.Number > 0;
+    }
+
+    [KeyPrefix("bill/")]
+    private sealed record Bill(string Pilot, long Number = 0)
+    {
+        [JsonIgnore]
+        public string Label => $"INV-{Number}";
+
+        public string Greeting => $"Dear {Pilot}";
+
+        public string Token => $"{Pilot}-{Guid.NewGuid()}";
+    }
+
+    [JsonSerializable(typeof(Labelled))]
+    [JsonSerializable(typeof(Folder))]
+    [JsonSerializable(typeof(Bill))]
     [JsonSerializable(typeof(Invoice))]
     [JsonSerializable(typeof(JsonObject))]
     private sealed partial class DeskJson : JsonSerializerContext;

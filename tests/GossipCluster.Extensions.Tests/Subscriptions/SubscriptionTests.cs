@@ -170,6 +170,23 @@ public sealed class SubscriptionTests : ApplicationTest
     }
 
     [Fact]
+    public async Task A_handler_of_an_abstract_class_gets_no_document_without_a_discriminator()
+    {
+        var keys = new ConcurrentQueue<string>();
+        await Documents.PutAsync<Pet>("b", "pet/tom", new Cat("Tom"), cancel: Cancel);
+        await PutAsync("pet/note");
+
+        await using var subscriber = await Subscriber.StartAsync<Pet>(Node.Client, changed =>
+        {
+            keys.Enqueue(changed.Key);
+            return Task.CompletedTask;
+        });
+
+        await subscriber.WaitIdleAsync();
+        Assert.Equal(["pet/tom"], keys);
+    }
+
+    [Fact]
     public async Task A_subscription_can_be_deleted_once_it_has_stopped_and_then_starts_anew()
     {
         await PutAsync("k");

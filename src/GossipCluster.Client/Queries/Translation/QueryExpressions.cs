@@ -29,7 +29,7 @@ internal sealed record QueryExpressions(Type Class, DocumentJson Json)
         var order = Order.Select(part => new SortPart(SubjectOf(part.Member), part.Descends)).DistinctBy(part => part.Subject).ToList();
         if (Sum is null) return new Search(where, Scope.ToCondition(), order, Sum: null, defaults);
 
-        var added = MemberOf(Sum);
+        var added = QueryMember.DocumentOf(Sum, Json).FindAmount(Sum.Body);
         new MemberTests(added).RequireVerbatim();
         var absences = MissingMembers.AbsencesOf(added.Place).ToLookup(one => IsAmount(one.Value));
         var amounts = MissingMembers.ValuesOf(absences[true]);

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Linq.Expressions;
 using System.Text.Json.Serialization.Metadata;
 
@@ -66,6 +67,17 @@ internal sealed record QueryMember(DocumentMember Place, string Source, Paramete
         MethodCallExpression { Method.Name: "ToUpper" or "ToUpperInvariant", Object: { } text, Arguments: [] }
             when text.Type == typeof(string) => Find(text) with { Case = LetterCase.Upper },
         _ => throw Untranslatable.Because(expression, $"It is no stored member. {Untranslatable.ComputeIt}"),
+    };
+
+    /// <summary>Like <see cref="Find"/>, for a sum. Null adds nothing there, so <c>?? 0</c> makes no difference.</summary>
+    public QueryMember FindAmount(Expression expression) => expression switch
+    {
+        UnaryExpression { NodeType: ExpressionType.Convert or ExpressionType.ConvertChecked } cast => FindAmount(cast.Operand).Cast(cast),
+        BinaryExpression { NodeType: ExpressionType.Coalesce } either
+            when Widens(Type.GetTypeCode(Plain(either.Left.Type)), Type.GetTypeCode(Plain(either.Type)))
+                && CapturedValues.IsValue(either.Right) && CapturedValues.Of(either.Right) is IConvertible fallback
+                && fallback.ToDouble(CultureInfo.InvariantCulture) is 0 => FindAmount(either.Left),
+        _ => Find(expression),
     };
 
     public QueryMember Entry(Expression key)

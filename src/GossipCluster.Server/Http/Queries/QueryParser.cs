@@ -111,8 +111,33 @@ internal sealed class QueryParser(QueryParameters parameters, BucketType type)
         var cause = _search.Index is { } index ? $"The index '{index}' does not have this order." : "No index fits this query.";
         var cure = fitting is null
             ? "Add a test of one member for a value, or name an index in 'index' to read all of it."
-            : $"It needs the index {fitting}.";
+            : $"It needs the index {fitting}.{ScopeAdviceFor(fitting)}";
         return new Refusal(400, "no-such-index", $"{cause} {cure} {IndexesOf(type)}") { Index = fitting };
+    }
+
+    /// <summary>Names a partial index that begins with the fitting members. .NET declares such an index for a class.</summary>
+    private string? ScopeAdviceFor(string fitting)
+    {
+        if (_search.Index is not null) return null;
+
+        var ordersKeys = _search.Order?.Contains("$key", StringComparison.Ordinal) == true;
+        var wanted = ListOf(fitting);
+        foreach (var name in type.Properties.Indexes.Names)
+        {
+            if (name.Split(" where ", 2) is not [var head, ['{', ..] condition]) continue;
+
+            var members = ListOf(head);
+            if (members == wanted || (!ordersKeys && members.StartsWith($"{wanted},", StringComparison.Ordinal)))
+                return $" Or use the partial index {head}, by adding its condition as 'scope': {condition}.";
+        }
+
+        return null;
+
+        static string ListOf(string index)
+        {
+            var plain = index.StartsWith("unique(", StringComparison.Ordinal) ? index["unique".Length..] : index;
+            return plain is ['(', .. var inner, ')'] ? inner : plain;
+        }
     }
 
     private QueryBound? BoundOf(string including, string excluding)
