@@ -23,6 +23,8 @@ internal static class FolderOrder
             let user = PlaceOf(type.Namespace?.FullName, root, order)
             where user >= 0
             from used in type.Dependencies.Select(dependency => dependency.Target).Distinct()
+            // ArchUnitNET gives the type parameter of a lambda the namespace of any other one with the same name.
+            where !used.IsGenericParameter
             let place = PlaceOf(used.Namespace?.FullName, root, order)
             where place > user
             orderby user, place
