@@ -219,7 +219,9 @@ public sealed class MetadataActorTests : TestKit
         Start(seeds: [Address(1), Address(2)]);
 
         await _storage.ExpectNoMsgAsync(TimeSpan.FromMilliseconds(100));
-        Assert.Equal("Asking the other seeds for a cluster before forming one.", _directory.WaitingFor);
+        await AwaitAssertAsync(
+            () => Assert.Equal("Asking the other seeds for a cluster before forming one.", _directory.WaitingFor),
+            interval: TimeSpan.FromMilliseconds(10));
 
         await SaveAllAsync(EntriesOfNewCluster);
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.IsRingKnown));
