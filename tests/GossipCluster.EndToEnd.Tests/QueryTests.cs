@@ -52,7 +52,11 @@ public sealed class QueryTests : ClusterTest
     public async Task Times_get_their_new_order_with_the_last_upgrade_and_earlier_cursors_keep_the_old_one()
     {
         TakesLong();
-        Dictionary<string, string> old = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "time-spellings" };
+        Dictionary<string, string> old = new()
+        {
+            ["GOSSIPCLUSTER_TESTING"] = "1",
+            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "time-spellings,searches",
+        };
         var cluster = await StartCompleteAsync(2, new ClusterPlan { EnvironmentOf = name => name == "n2" ? old : [] });
         await SendAsync(cluster[0], HttpMethod.Put, "/types/documents/props", """{"props":{"indexes":["/at"]}}""");
         await SendAsync(cluster[0], HttpMethod.Put, $"{Orders}/documents/early", """{"at":"2027-03-01 12:00:00+09"}""");
