@@ -209,7 +209,7 @@ public sealed class OfflineStoryTests
         var bucket = shop.Endpoint.History.Bucket;
         BucketChecks.CheckTags(shop.Cluster.World);
 
-        var index = TagIndexes.Of(shop.Cluster.A.ReplicaOf(0).Durable).Use(bucket, now: 0, recentSumsMin: 0);
+        var index = TagIndexes.Of(shop.Cluster.A.ReplicaOf(0).Durable).Use(bucket, view: default, now: 0, DeviceSyncRules.Standard);
         index.Set(bucket.AtomicSibling("tea"u8), document: null);
 
         AssertBreaks(OfflinePromises.TagsMatchScan, () => BucketChecks.CheckTags(shop.Cluster.World));

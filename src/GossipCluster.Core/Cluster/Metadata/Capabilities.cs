@@ -20,6 +20,9 @@ public enum Capability : byte
 
     /// <summary>Has indexes on several members, searches with conditions, unique values and numbers.</summary>
     Searches = 38,
+
+    /// <summary>Stores the identities of documents, and serves selections and version 2 of the protocol for devices.</summary>
+    Selections = 39,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -35,7 +38,7 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
-        "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches",
+        "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -72,8 +72,10 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public ulong Seed { get; set; }
 
     /// <summary>The keys of which a command has found none ready; null if it need not wait.</summary>
-    /// <remarks><see cref="Key"/> stands for all keys of the bucket.</remarks>
     public IReadOnlyList<Key>? Awaited { get; set; }
+
+    /// <summary>A further reason to end that wait. It is asked after each commit, so it must be cheap.</summary>
+    public Func<bool>? HasNews { get; set; }
 
     /// <summary>True if the request has done nothing, because memory is short.</summary>
     public bool LacksMemory { get; set; }

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Text;
 using System.Text.Unicode;
 using GossipCluster.Core.Data.Atomic;
@@ -24,6 +25,21 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
     /// <summary>The positions of earlier changes in the same request. Unless they were applied, this one is refused.</summary>
     public IReadOnlyList<int> Needs { get; init; } = [];
 
+    /// <summary>A random id, which tells it from another change with the same number (docs/design.md#0096); 0 if it has none.</summary>
+    public ulong Id { get; init; }
+
+    /// <summary>The id of the previous change of its run; 0 if there is none.</summary>
+    public ulong After { get; init; }
+
+    /// <summary>The earlier change that this one replaces. Of all that replace it, only one takes effect.</summary>
+    public RepeatedChange? Repeats { get; init; }
+
+    /// <summary>The change is refused if one of these keys has a document with another identity.</summary>
+    public IReadOnlyDictionary<string, uint> Identities { get; init; } = ReadOnlyDictionary<string, uint>.Empty;
+
+    /// <summary>The identities for documents that the change creates.</summary>
+    public IReadOnlyDictionary<string, uint> Creates { get; init; } = ReadOnlyDictionary<string, uint>.Empty;
+
     /// <summary>Replaces steps that no state would accept by a refusal, so that they do not hold up the changes after them.</summary>
     internal DeviceChange Checked(OperationLimits limits) =>
         (Refusal ?? RefuseSteps(limits)) is { } refusal ? this with { Steps = [], Refusal = refusal.Shortened() } : this;
@@ -39,6 +55,9 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
         return error is null ? null : ChangeRefusal.Of(error, Steps);
     }
 }
+
+/// <summary>The first change in a line of repeats. <paramref name="Number"/> is 0 if the mark has no outcome for it.</summary>
+public sealed record RepeatedChange(ulong Id, ulong Run, long Number);
 
 /// <summary>Why a change of a device has no effect.</summary>
 /// <param name="Error">A title for programs.</param>
@@ -60,6 +79,12 @@ public sealed record ChangeRefusal(string Error, string Message)
         foreach (var name in steps.Select(step => step.Name).Where(name => Encoding.UTF8.GetByteCount(name) > NameBytesMax))
             sentence = sentence.Replace($"\"{name}\"", $"\"{Cut(name, NameBytesMax)}…\"", StringComparison.Ordinal);
         return new ChangeRefusal(TitleOf(error.Problem), sentence).Shortened();
+    }
+
+    internal static ChangeRefusal About(string name, string error, string reason)
+    {
+        var shown = Encoding.UTF8.GetByteCount(name) > NameBytesMax ? $"{Cut(name, NameBytesMax)}…" : name;
+        return new ChangeRefusal(error, $"Nothing was changed. \"{shown}\" {reason}.");
     }
 
     /// <summary>Cuts both texts to what a mark stores.</summary>

@@ -27,13 +27,16 @@ public static class DeviceLimits
     /// <summary>The most tags in one request.</summary>
     public const int TagsMax = 8_192;
 
+    /// <summary>The most tags of documents that a device offers to produce itself.</summary>
+    public const int HaveMax = 4_096;
+
     /// <summary>The most devices of a bucket.</summary>
     public const int DevicesMax = 10_000;
 
     /// <summary>The most devices that one user has in a bucket, unless the application allows more.</summary>
     public const int UserDevicesMax = 100;
 
-    /// <summary>Devices cannot add documents to a bucket that has so many.</summary>
+    /// <summary>Devices cannot add documents to a bucket or selection that has so many.</summary>
     public const int DocumentsMax = 100_000;
 
     /// <summary>The longest document that is sent to a device, in bytes.</summary>

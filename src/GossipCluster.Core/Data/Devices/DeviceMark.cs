@@ -1,3 +1,5 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Devices;
@@ -16,8 +18,31 @@ internal sealed record DeviceMark(
         .Where(time => time <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds(), "a time")
         .As(DateTimeOffset.FromUnixTimeMilliseconds, time => Math.Max(0, time.ToUnixTimeMilliseconds()));
 
-    public static readonly Form<DeviceMark> Form = Forms.Versioned("the mark of a device", 1, Forms.Fields(
-        Forms.Fixed64, Forms.Long, Forms.Long, TimeForm, TimeForm, Outcomes.Form,
+    private static readonly Form<DeviceMark> SecondForm = Forms.Fields(
+        FormWith(Outcomes.FormWithHeads), Forms.OptionalValue(Forms.Fixed64), Forms.ListOf(Forms.Fixed64), Forms.OptionalValue(Forms.Long),
+        (mark, era, recent, selected) => mark with { Era = era, RecentIds = recent, SelectedCount = selected },
+        mark => (mark, mark.Era, mark.RecentIds, mark.SelectedCount));
+
+    public static Form<DeviceMark> Form { get; } = TwoVersions.Of(
+        "the mark of a device", FormWith(Outcomes.Form), SecondForm, mark => mark.Era is not null || mark.SelectedCount is not null);
+
+    /// <summary>See <see cref="History.Era"/>. Null until the mark is restored, or its device uses version 2 of the protocol.</summary>
+    public ulong? Era { get; init; }
+
+    /// <summary>The ids of the latest changes, oldest first.</summary>
+    public IReadOnlyList<ulong> RecentIds { get; init; } = [];
+
+    /// <summary>For operators: how many documents the device's selection has; null if it gets the whole bucket.</summary>
+    public long? SelectedCount { get; init; }
+
+    /// <summary>Null if the items have no mark that this node can read.</summary>
+    public static DeviceMark? In(ItemTree tree, ReplicaTable table) =>
+        ValueReader.Read(tree, table, now: 0) is DataValue.Register stored && Form.TryRead(stored.Value.Span, out var mark, out _)
+            ? mark
+            : null;
+
+    private static Form<DeviceMark> FormWith(Form<Outcomes> outcomesForm) => Forms.Fields(
+        Forms.Fixed64, Forms.Long, Forms.Long, TimeForm, TimeForm, outcomesForm,
         (id, revision, refused, first, last, outcomes) => new DeviceMark(id, revision, refused, first, last, outcomes),
-        mark => (mark.Id, mark.Revision, mark.RefusedCount, mark.FirstSync, mark.LastSync, mark.Outcomes)));
+        mark => (mark.Id, mark.Revision, mark.RefusedCount, mark.FirstSync, mark.LastSync, mark.Outcomes));
 }

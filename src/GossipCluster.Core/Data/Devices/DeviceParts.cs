@@ -1,4 +1,6 @@
 using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Devices;
 
@@ -10,5 +12,12 @@ internal static class DeviceParts
         public DeviceSyncRules SyncRules => bucket.Drafts.Options.Features.Find<DeviceSyncRules>() ?? DeviceSyncRules.Standard;
 
         public TagIndexes Tags => TagIndexes.Of(bucket.Drafts.Durable);
+
+        public bool HasRoomFor(BucketView view) => bucket.Room.ForIndex || bucket.Tags.Find(bucket.Key, view) is { IsBuilt: true };
+
+        public bool CanWalk(Selection? selection) => Candidates.HaveIndexes(bucket, selection) || !bucket.SyncRules.WaitsForIndex;
+
+        /// <summary>Null if the key has no document.</summary>
+        public uint? IdentityOf(Key key) => DocumentIdentity.Of(bucket.Drafts.TreeOf(key), bucket.Drafts.Table, bucket.Now);
     }
 }

@@ -23,6 +23,9 @@ public enum DeviceStatus
 
     /// <summary>The nodes have no memory for a new mark, or for the index of the bucket's tags.</summary>
     NoMemory,
+
+    /// <summary>The index that the selection needs is not built.</summary>
+    NoIndex,
 }
 
 /// <summary>The reply to a <see cref="SyncDevice"/>. Its mark and its documents are from the same moment.</summary>
@@ -38,6 +41,15 @@ public sealed record DeviceReply(
     // The numbers of the reply, or a span of refusals with a typical message.
     private const int PartBytes = 128;
 
+    /// <summary>The era of the mark. If the request has named another one, nothing was processed or compared.</summary>
+    public ulong Era { get; init; }
+
+    /// <summary>See <see cref="History.OriginOf"/>. It is 0 exactly if the request has version 1.</summary>
+    public ulong Origin { get; init; }
+
+    /// <summary>The ids of the latest changes after the revision of the request, unless the request has brought them all.</summary>
+    public IReadOnlyList<ulong> Recent { get; init; } = [];
+
     /// <summary>How many changes this request has applied.</summary>
     public int AppliedCount { get; init; }
 
@@ -45,7 +57,7 @@ public sealed record DeviceReply(
     public int RefusedCount { get; init; }
 
     /// <inheritdoc/>
-    public override long Size => (PartBytes * (1 + SpanCount)) + Ranges.Sum(answer => answer.Size);
+    public override long Size => (PartBytes * (1 + SpanCount)) + (sizeof(ulong) * Recent.Count) + Ranges.Sum(answer => answer.Size);
 
     internal override bool HasData => true;
 
@@ -62,15 +74,21 @@ public sealed record DeviceReply(
 public sealed record RangeAnswer(
     NameRange Range, IReadOnlyList<ulong>? Sums, IReadOnlyList<TaggedDocument> Documents, IReadOnlyList<ulong> Gone)
 {
-    internal bool IsEqual => Sums is null && Documents.Count == 0 && Gone.Count == 0;
+    /// <summary>Further documents that the device lacks, as positions in <see cref="SyncDevice.Have"/>.</summary>
+    public IReadOnlyList<int> Kept { get; init; } = [];
 
-    internal long Size => (sizeof(ulong) * (1L + (Sums?.Count ?? 0) + Documents.Count + Gone.Count))
+    internal bool IsEqual => Sums is null && Documents.Count == 0 && Gone.Count == 0 && Kept.Count == 0;
+
+    internal long Size => (sizeof(ulong) * (1L + (Sums?.Count ?? 0) + Documents.Count + Gone.Count + Kept.Count))
         + Documents.Sum(document => (long)document.Name.Length + document.Json.Length);
 }
 
 /// <summary>A document for a device.</summary>
 public sealed record TaggedDocument(string Name, ulong Tag, ReadOnlyMemory<byte> Json)
 {
+    /// <summary>Its identity; 0 in version 1 of the protocol.</summary>
+    public uint Identity { get; init; }
+
     /// <summary>True if its text is left out, because it is longer than <see cref="DeviceLimits.DocumentBytesMax"/>.</summary>
     public bool IsTooLarge => Json.IsEmpty;
 }
@@ -88,8 +106,8 @@ public sealed record DevicePage(int Total, IReadOnlyList<DeviceSummary> Devices,
     internal override void Write(WireWriter writer) => DeviceResults.Page.Write(writer, this);
 }
 
-/// <summary>The reply to a <see cref="ForgetDevice"/> or a <see cref="NoteRestore"/>.</summary>
-/// <param name="DeviceCount">How many devices were forgotten, or will be told.</param>
+/// <summary>The reply to a <see cref="ForgetDevice"/>, a <see cref="RestoreDevices"/> or a <see cref="NoteRestore"/>.</summary>
+/// <param name="DeviceCount">How many devices were forgotten or restored, or will be told.</param>
 public sealed record RosterChange(int DeviceCount) : OperationResult
 {
     /// <inheritdoc/>

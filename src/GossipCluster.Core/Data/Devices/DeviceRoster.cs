@@ -9,37 +9,25 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Devices;
 
 /// <summary>The hidden keys that a bucket has for its devices, while one request runs. None of them expires.</summary>
-/// <remarks>
-/// <code>
-///   device:USER 00 DEVICE   a register with the mark
-///   devices                 a sorted set of all USER 00 DEVICE, for listings and limits
-///   epoch                   a register with the epoch; missing before the first restore
-/// </code>
-/// </remarks>
+/// <remarks>They are the <see cref="DeviceRecords"/>, and <c>devices</c>: a sorted set of all names, for listings and limits.</remarks>
 internal sealed class DeviceRoster(BucketDraft bucket)
 {
-    private static readonly Form<long> EpochForm = Forms.Versioned("the epoch of a bucket", 1, Forms.Long);
-
     /// <summary>The first failure to read or write a key. The request must then be taken back.</summary>
     public OperationError? Error { get; private set; }
 
-    public Key EpochKey { get; } = bucket.Key.HiddenSibling("epoch"u8);
+    public Key EpochKey { get; } = bucket.Key.HiddenSibling(DeviceRecords.Epoch);
 
-    public long Epoch => Read(EpochKey, EpochForm);
+    public long Epoch => Read(EpochKey, DeviceRecords.EpochForm);
+
+    private Key ForgottenKey => bucket.Key.HiddenSibling(DeviceRecords.Forgotten);
 
     /// <summary>The key that exists while the bucket of a key has devices.</summary>
     public static Key NamesKeyOf(Key inBucket) => inBucket.HiddenSibling("devices"u8);
 
     /// <summary>The user whose mark is in a hidden key; null if it has no mark.</summary>
-    public static string? UserOf(Key hidden)
-    {
-        var prefix = "device:"u8;
-        var name = hidden.NameBytes;
-        var end = name.IndexOf((byte)0);
-        return name.StartsWith(prefix) && end >= 0 ? Encoding.UTF8.GetString(name[prefix.Length..end]) : null;
-    }
+    public static string? UserOf(Key hidden) => DeviceRecords.DeviceIn(hidden.NameBytes, DeviceRecords.MarkPrefix)?.User;
 
-    public Key KeyOf(DeviceName device) => bucket.Key.HiddenSibling(Encoding.UTF8.GetBytes($"device:{MemberOf(device)}"));
+    public Key KeyOf(DeviceName device) => KeyOf(DeviceRecords.MarkPrefix, device);
 
     public DeviceMark? Find(DeviceName device) => Read(KeyOf(device), DeviceMark.Form);
 
@@ -47,22 +35,44 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     public Sliced<int> CountOf(string user) => NumberOf("ZLEXCOUNT", $"[{user}\0", $"({user}\u0001");
 
-    public async Sliced<DeviceMark> Register(DeviceName device)
+    public async Sliced<DeviceMark> Register(DeviceName device, ulong id, ulong? era)
     {
         var now = bucket.Context.Now;
-        var mark = new DeviceMark(bucket.Drafts.HashOfNextDot, Revision: 0, RefusedCount: 0, now, now, new Outcomes(Forgotten: 0, []));
-        await Store(device, mark);
-        await OnNames("ZADD", "0", MemberOf(device));
+        var mark = new DeviceMark(id, Revision: 0, RefusedCount: 0, now, now, new Outcomes(Forgotten: 0, [])) { Era = era };
+        await Add(device, mark);
         return mark;
     }
 
+    public async Sliced Restore(DeviceRecord record, ulong era)
+    {
+        var key = bucket.Key.HiddenSibling(record.Name.Span);
+        if (bucket.Drafts.HasValue(key)) return;
+
+        var device = DeviceRecords.DeviceIn(record.Name.Span, DeviceRecords.MarkPrefix);
+        if (device is null) await Run(DataType.Register, key, new Operation.Assign(record.Value));
+        else if (DeviceMark.Form.TryRead(record.Value.Span, out var mark, out _)) await Add(device.Value, mark with { Era = era });
+    }
+
+    /// <summary>False if a mark that the bucket lacks has certainly never been in it.</summary>
+    public bool MayHaveForgotten(ulong mark) =>
+        Read(ForgottenKey, DeviceRecords.IdsForm) is { } ids && (ids.Contains(mark) || ids.Count >= bucket.SyncRules.Sizes.ForgottenMax);
+
+    /// <summary>The ids of the changes whose repeats were applied, oldest first.</summary>
+    public IReadOnlyList<ulong> RepeatsOf(DeviceName device) =>
+        Read(KeyOf(DeviceRecords.RepeatsPrefix, device), DeviceRecords.IdsForm) ?? [];
+
+    public Sliced StoreRepeats(DeviceName device, IEnumerable<ulong> ids) =>
+        Write(KeyOf(DeviceRecords.RepeatsPrefix, device), DeviceRecords.IdsForm, [.. ids.TakeLast(bucket.SyncRules.Sizes.RepeatsMax)]);
+
     public Sliced Store(DeviceName device, DeviceMark mark) => Write(KeyOf(device), DeviceMark.Form, mark);
 
-    /// <summary>Returns false if the device is unknown. The last device leaves no key behind.</summary>
+    /// <summary>Returns false if the device is unknown. Only the id of its mark can stay.</summary>
     public async Sliced<bool> Forget(DeviceName device)
     {
         var wasListed = await NumberOf("ZREM", MemberOf(device)) > 0;
+        await NoteForgotten(device);
         await Delete(KeyOf(device));
+        await Delete(KeyOf(DeviceRecords.RepeatsPrefix, device));
         if (await Count() == 0) await Delete(EpochKey);
         return wasListed;
     }
@@ -71,7 +81,7 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     public async Sliced<int> NoteRestore()
     {
         var count = await Count();
-        if (count > 0) await Write(EpochKey, EpochForm, Epoch + 1);
+        if (count > 0) await Write(EpochKey, DeviceRecords.EpochForm, Epoch + 1);
         return count;
     }
 
@@ -96,6 +106,24 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     {
         var parts = Encoding.UTF8.GetString(RedisReply.WordOf(member).Span).Split('\0');
         return new DeviceName(parts[0], parts[^1]);
+    }
+
+    private Key KeyOf(ReadOnlySpan<byte> prefix, DeviceName device) =>
+        bucket.Key.HiddenSibling([.. prefix, .. Encoding.UTF8.GetBytes(MemberOf(device))]);
+
+    private async Sliced Add(DeviceName device, DeviceMark mark)
+    {
+        await Store(device, mark);
+        await OnNames("ZADD", "0", MemberOf(device));
+    }
+
+    /// <summary>A mark without an era has no origin, so it cannot come back. One that cannot be read is still forgotten.</summary>
+    private async Sliced NoteForgotten(DeviceName device)
+    {
+        if (DeviceMark.In(bucket.Drafts.TreeOf(KeyOf(device)), bucket.Drafts.Table) is not { Era: not null } mark) return;
+        if (MayHaveForgotten(mark.Id) || !bucket.SyncRules.RemembersForgotten) return;
+
+        await Write(ForgottenKey, DeviceRecords.IdsForm, [.. Read(ForgottenKey, DeviceRecords.IdsForm) ?? [], mark.Id]);
     }
 
     private T? Read<T>(Key key, Form<T> form)

@@ -15,6 +15,21 @@ internal sealed record DeviceSizes
     /// <summary>The spans of refusals in a mark.</summary>
     public int SpansMax { get; init; } = 64;
 
+    /// <summary>The latest changes whose ids a mark has. Each upload stores them all.</summary>
+    public int RecentIdsMax { get; init; } = 128;
+
+    /// <summary>The latest repeats of a device that cannot take effect again.</summary>
+    public int RepeatsMax { get; init; } = 4096;
+
+    /// <summary>With so many forgotten marks, a bucket no longer proves that another mark has never been in it.</summary>
+    public int ForgottenMax { get; init; } = DeviceLimits.DevicesMax;
+
+    /// <summary>The views of one bucket that have an index.</summary>
+    public int ViewsMax { get; init; } = 2 * DeviceLimits.DevicesMax;
+
+    /// <summary>The memory of these indexes: about two million tags.</summary>
+    public long ViewBytesMax { get; init; } = 512 << 20;
+
     /// <summary>The documents of a reply. A larger document travels alone.</summary>
     public int ReplyBytesMax { get; init; } = 1 << 20;
 

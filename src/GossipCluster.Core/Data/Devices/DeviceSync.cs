@@ -14,74 +14,71 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, SyncDe
 
     public async Sliced<DeviceReply> Run()
     {
-        var mark = roster.Find(request.Device);
-        var epoch = roster.Epoch;
-        var status = request.Mark is null ? await CheckRegistration(mark) : await CheckMark(mark, epoch);
-        var hasRoom = (mark is not null || bucket.Room.ForKey) && (bucket.Tags.IsBuilt(bucket.Key) || bucket.Room.ForIndex);
-        if (status == DeviceStatus.Ok && !hasRoom) status = DeviceStatus.NoMemory;
-        if (status != DeviceStatus.Ok) return new DeviceReply(status, Mark: 0, Revision: 0, Epoch: 0, Outcomes: null, Ranges: []);
+        var check = new MarkCheck(bucket, roster, request);
+        var (status, mark) = await check.Run();
+        if (mark is null) return Unserved(status);
+        if (check.IsOfOtherEra(mark)) return ReplyWith(mark) with { Recent = mark.RecentIds };
+        if (!bucket.HasRoomFor(request.View)) return Unserved(DeviceStatus.NoMemory);
 
-        mark ??= await roster.Register(request.Device);
-        var reply = await Serve(mark, epoch);
+        var index = bucket.Tags.Use(bucket.Key, request.View, bucket.Now, bucket.SyncRules);
+        if (index.Unvisited is null && !bucket.CanWalk(request.Access.Reads)) return Unserved(DeviceStatus.NoIndex);
+
+        var version = index.Version;
+        var reply = await Serve(mark, index);
         var hasNoNews = reply.Outcomes is null && reply.Ranges.Count(answer => answer.IsEqual) == request.Ranges.Count;
 
         // A device that accepts any epoch must learn this one now, or it would also accept a restore during its wait.
-        if (hasNoNews && request.Epoch is not null && MayWait)
-            bucket.Awaited = [bucket.Key, roster.KeyOf(request.Device), roster.EpochKey];
+        if (hasNoNews && request.Epoch is not null && MayWait) Wait(index, version);
         return reply;
     }
 
-    private async Sliced<DeviceStatus> CheckRegistration(DeviceMark? existing)
+    private static DeviceReply Unserved(DeviceStatus status) => new(status, Mark: 0, Revision: 0, Epoch: 0, Outcomes: null, Ranges: []);
+
+    private void Wait(TagIndex index, long version)
     {
-        if (existing is not null) return DeviceStatus.Ok;
-        if (await roster.Count() >= bucket.SyncRules.Sizes.DevicesMax) return DeviceStatus.TooManyDevices;
-        return await roster.CountOf(request.Device.User) >= request.UserDevicesMax ? DeviceStatus.TooManyDevicesOfUser : DeviceStatus.Ok;
+        bucket.Awaited = [roster.KeyOf(request.Device), roster.EpochKey];
+        bucket.HasNews = () => index.Version != version;
     }
 
-    private async Sliced<DeviceStatus> CheckMark(DeviceMark? mark, long epoch)
+    private async Sliced<DeviceReply> Serve(DeviceMark before, TagIndex index)
     {
-        if (mark?.Id != request.Mark && bucket.SyncRules.ChecksMarkId) return DeviceStatus.MarkLost;
-        if (mark is not null && HasGoneBack(mark) && bucket.SyncRules.ChecksRevision)
-        {
-            // Otherwise late requests and copies of the file could advance it, and so hide the loss.
-            await roster.Forget(request.Device);
-            return DeviceStatus.MarkLost;
-        }
-
-        return request.Epoch is { } known && known != epoch && bucket.SyncRules.ChecksEpoch
-            ? DeviceStatus.BucketRestored
-            : DeviceStatus.Ok;
-    }
-
-    /// <summary>True if the device knows outcomes that the mark lacks, because decisions were lost.</summary>
-    private bool HasGoneBack(DeviceMark mark) => request.Revision > mark.Revision
-        || (request.Changes.Count > 0 && request.Changes.DistinctBy(change => change.Run).Any(EditorOf(mark).IsAfterGap));
-
-    private MarkEditor EditorOf(DeviceMark mark) => new(mark, request.Revision, bucket.SyncRules);
-
-    private async Sliced<DeviceReply> Serve(DeviceMark before, long epoch)
-    {
-        var index = bucket.Tags.Use(bucket.Key, bucket.Now, bucket.SyncRules.Sizes.RecentSumsMin);
         var isCurrent = await new TagUpdate(bucket, index).TryFinish();
-        var mark = before;
+        var mark = request.Version > 1 ? before with { Era = before.Era ?? 0 } : before;
         if (isCurrent && request.Changes.Count > 0)
         {
-            var advanced = await new Upload(bucket, request.Changes, EditorOf(before), index.Count).Run();
+            var editor = new MarkEditor(mark, request.Revision, bucket.SyncRules);
+            var advanced = await new Upload(bucket, roster, request, editor, index.Count).Run();
             if (bucket.SyncRules.StoresMarkWithChanges()) mark = advanced;
             isCurrent = await new TagUpdate(bucket, index).TryFinish();
         }
 
-        var now = bucket.Context.Now;
-        if (mark.Revision != before.Revision || (now - mark.LastSync).Duration() >= LastSyncPrecision)
-            await roster.Store(request.Device, mark with { LastSync = now });
+        await Store(before, mark with { SelectedCount = request.Access.Reads is null ? null : index.Count });
 
-        var ranges = isCurrent ? await new RangeComparison(bucket, index, MayWait).Answer(request.Ranges) : [];
         var knowsOutcomes = request.Mark is not null && request.Changes.Count == 0 && request.Revision == mark.Revision;
+        var unknownCount = request.Version > 1 && request.Revision < before.Revision ? mark.Revision - request.Revision : 0;
         var refusedCount = (int)(mark.RefusedCount - before.RefusedCount);
-        return new DeviceReply(DeviceStatus.Ok, mark.Id, mark.Revision, epoch, knowsOutcomes ? null : mark.Outcomes, ranges)
+        return ReplyWith(mark) with
         {
+            Outcomes = knowsOutcomes ? null : mark.Outcomes,
+            Recent = [.. mark.RecentIds.TakeLast(int.CreateSaturating(unknownCount))],
+            Ranges = isCurrent ? await new RangeComparison(bucket, index, request.Have, MayWait).Answer(request.Ranges) : [],
             AppliedCount = (int)(mark.Revision - before.Revision) - refusedCount,
             RefusedCount = refusedCount,
         };
     }
+
+    private async Sliced Store(DeviceMark before, DeviceMark mark)
+    {
+        var now = bucket.Context.Now;
+        var getsSelection = before.SelectedCount is null && mark.SelectedCount is not null;
+        var hasChanged = mark.Revision != before.Revision || mark.Era != before.Era || getsSelection;
+        if (hasChanged || (now - mark.LastSync).Duration() >= LastSyncPrecision)
+            await roster.Store(request.Device, mark with { LastSync = now });
+    }
+
+    private DeviceReply ReplyWith(DeviceMark mark) => new(DeviceStatus.Ok, mark.Id, mark.Revision, roster.Epoch, mark.Outcomes, Ranges: [])
+    {
+        Era = mark.Era ?? 0,
+        Origin = request.Version > 1 ? request.History.OriginOf(bucket.Key, request.Device, mark.Id) : 0,
+    };
 }

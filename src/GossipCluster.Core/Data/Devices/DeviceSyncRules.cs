@@ -26,6 +26,30 @@ internal sealed record DeviceSyncRules
     /// <summary>The tags in a reply include the changes of its own batch.</summary>
     public bool TagsFollowDrafts { get; init; } = true;
 
+    /// <summary>A remembered sum counts only for the selection that has had it.</summary>
+    public bool KeepsSumsApart { get; init; } = true;
+
+    /// <summary>Only a change inside a selection ends its waits.</summary>
+    public bool RoutesChanges { get; init; } = true;
+
+    /// <summary>A change concerns the selections that had the document before, too.</summary>
+    public bool NoticesLeavers { get; init; } = true;
+
+    /// <summary>An index that is not built gives no answer, instead of an empty one.</summary>
+    public bool WaitsForIndex { get; init; } = true;
+
+    /// <summary>A written document must be in the selection before any step runs.</summary>
+    public bool ChecksBefore { get; init; } = true;
+
+    /// <summary>A written document must still be in the selection after the last step.</summary>
+    public bool ChecksAfter { get; init; } = true;
+
+    /// <summary>A mark of another era is behind because of a restore, and has not lost decisions.</summary>
+    public bool ChecksEraFirst { get; init; } = true;
+
+    /// <summary>Only a mark that was never forgotten can come back after a restore.</summary>
+    public bool RemembersForgotten { get; init; } = true;
+
     /// <summary>Asked after each upload. If the mark were a second write, a crash could lose it.</summary>
     public Func<bool> StoresMarkWithChanges { get; init; } = static () => true;
 

@@ -12,6 +12,7 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, DeviceSyn
 
     private readonly HashSet<ulong> _advanced = [];
     private readonly Dictionary<ulong, DeviceRun> _runs = before.Outcomes.Runs.ToDictionary(run => run.Id);
+    private readonly List<ulong> _ids = [.. before.RecentIds];
     private int _unacknowledgedCount = before.Outcomes.Runs.Sum(run => run.Refused.Count(span => span.Revision > acknowledged));
     private long _revision = before.Revision;
     private long _refusedCount = before.RefusedCount;
@@ -26,9 +27,20 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, DeviceSyn
     public bool IsAfterGap(DeviceChange change) => RunOf(change) is { } run && change.Number > run.Last + 1;
 
     /// <summary>True if the change has certainly been applied.</summary>
-    public bool IsApplied(DeviceChange change) =>
-        RunOf(change) is { } run && change.Number > run.Uncertain && change.Number <= run.Last
-        && !run.Refused.Any(span => span.First <= change.Number && change.Number <= span.Last);
+    public bool IsApplied(DeviceChange change) => RunOf(change)?.HasApplied(change.Number) == true;
+
+    /// <inheritdoc cref="IsApplied(DeviceChange)"/>
+    public bool IsApplied(RepeatedChange change) => _runs.GetValueOrDefault(change.Run)?.HasApplied(change.Number) == true;
+
+    /// <summary>False if the mark may have other changes under the numbers of these, or before them (docs/design.md#0096).</summary>
+    /// <param name="ofRun">Consecutive changes of one run.</param>
+    public bool Continues(IReadOnlyList<DeviceChange> ofRun)
+    {
+        if (RunOf(ofRun[0]) is not { Head: not 0 } run) return true;
+
+        var known = ofRun.LastOrDefault(change => change.Number <= run.Last)?.Id ?? ofRun[0].After;
+        return known == 0 || known == run.Head || (ofRun[^1].Number < run.Last && _ids.Contains(known));
+    }
 
     /// <summary>Records the outcome of a new change. The refusal is null if it was applied.</summary>
     public void Add(DeviceChange change, ChangeRefusal? refusal)
@@ -36,10 +48,11 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, DeviceSyn
         if (rules.ChecksRevision && IsAfterGap(change)) throw new UnreachableException("A gap in a run would count as applied.");
 
         _advanced.Add(change.Run);
+        if (before.Era is not null) _ids.Add(change.Id);
         _revision++;
         if (refusal is not null) _refusedCount++;
 
-        var run = RunOf(change)! with { Last = change.Number };
+        var run = RunOf(change)! with { Last = change.Number, Head = change.Id };
         _runs[run.Id] = refusal is not null && rules.StoresRefusals ? WithLastRefused(run, refusal) : run;
     }
 
@@ -54,7 +67,8 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, DeviceSyn
         var revisions = kept.SelectMany(run => run.Refused).Select(span => span.Revision);
         var droppedUpTo = revisions.OrderDescending().ElementAtOrDefault(rules.Sizes.SpansMax);
         var outcomes = new Outcomes(forgotten, [.. kept.Select(run => Shortened(run, droppedUpTo))]);
-        return before with { Revision = _revision, RefusedCount = _refusedCount, Outcomes = outcomes };
+        ulong[] recent = [.. _ids.TakeLast(rules.Sizes.RecentIdsMax)];
+        return before with { Revision = _revision, RefusedCount = _refusedCount, Outcomes = outcomes, RecentIds = recent };
     }
 
     /// <summary>Null if the run may have been dropped.</summary>

@@ -15,7 +15,14 @@ public sealed record RefusedSpan(long First, long Last, ChangeRefusal Refusal, l
 /// <param name="Last">The changes up to this number were processed.</param>
 /// <param name="Uncertain">Refusals up to this number were dropped, after the device had stored them.</param>
 /// <param name="Refused">The later refusals, in order.</param>
-public sealed record DeviceRun(ulong Id, long Start, long Last, long Uncertain, IReadOnlyList<RefusedSpan> Refused);
+public sealed record DeviceRun(ulong Id, long Start, long Last, long Uncertain, IReadOnlyList<RefusedSpan> Refused)
+{
+    /// <summary>The <see cref="DeviceChange.Id"/> of the last change.</summary>
+    public ulong Head { get; init; }
+
+    internal bool HasApplied(long number) =>
+        number > Uncertain && number <= Last && !Refused.Any(span => span.First <= number && number <= span.Last);
+}
 
 /// <summary>What has become of the changes of a device. Its size is bounded, and it says where it has dropped knowledge.</summary>
 /// <param name="Forgotten">The greatest start of a run that was dropped; 0 if none was.</param>
@@ -32,6 +39,14 @@ public sealed record Outcomes(long Forgotten, IReadOnlyList<DeviceRun> Runs)
         (id, start, last, uncertain, refused) => new DeviceRun(id, start, last, uncertain, refused),
         run => (run.Id, run.Start, run.Last, run.Uncertain, run.Refused));
 
-    internal static Form<Outcomes> Form { get; } = Forms.Fields(
-        Forms.Long, Forms.ListOf(RunForm), (forgotten, runs) => new Outcomes(forgotten, runs), all => (all.Forgotten, all.Runs));
+    private static readonly Form<DeviceRun> RunWithHead =
+        Forms.Fields(RunForm, Forms.Fixed64, (run, head) => run with { Head = head }, run => (run, run.Head));
+
+    /// <summary>The form of 0.5.</summary>
+    internal static Form<Outcomes> Form { get; } = FormWith(RunForm);
+
+    internal static Form<Outcomes> FormWithHeads { get; } = FormWith(RunWithHead);
+
+    private static Form<Outcomes> FormWith(Form<DeviceRun> run) =>
+        Forms.Fields(Forms.Long, Forms.ListOf(run), (forgotten, runs) => new Outcomes(forgotten, runs), all => (all.Forgotten, all.Runs));
 }

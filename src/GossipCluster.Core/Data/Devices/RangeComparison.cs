@@ -4,7 +4,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Devices;
 
 /// <summary>Answers the ranges of one request from an index that is up to date (docs/design.md#0082).</summary>
-internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, bool mayWait)
+internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, IReadOnlyList<ulong> have, bool mayWait)
 {
     // One change wakes all devices of a bucket at once. Beyond this size they get sums, and fetch the documents with further requests.
     private const int WakeUpBytesMax = 32 << 10;
@@ -14,6 +14,9 @@ internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, bool m
 
     // A range that proves too large adds little to the reply, so its cost needs a limit of its own.
     private const int VisitedMax = 50_000;
+
+    // The documents that the device can produce itself, with their positions in its request.
+    private readonly Dictionary<ulong, int> _had = have.Index().DistinctBy(tag => tag.Item).ToDictionary(tag => tag.Item, tag => tag.Index);
 
     private int _visitedCount;
 
@@ -42,10 +45,11 @@ internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, bool m
 
     private static bool IsSent(DocumentTag document) => document.TextBytes <= DeviceLimits.DocumentBytesMax;
 
-    private static long BytesOf(DocumentTag document) =>
-        FrameBytes + document.Key.NameBytes.Length + (IsSent(document) ? document.TextBytes : 0);
+    private long BytesOf(DocumentTag document) => _had.ContainsKey(document.Tag)
+        ? sizeof(int)
+        : FrameBytes + document.Key.NameBytes.Length + (IsSent(document) ? document.TextBytes : 0);
 
-    private static long BytesOf(TagDifference difference) => difference.Missing.Sum(BytesOf) + (difference.Gone.Count * FrameBytes / 2);
+    private long BytesOf(TagDifference difference) => difference.Missing.Sum(BytesOf) + (difference.Gone.Count * FrameBytes / 2);
 
     /// <summary>Null if the difference is unknown, or too large for one reply.</summary>
     private TagDifference? DifferenceOf(RangeQuestion question)
@@ -56,10 +60,14 @@ internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, bool m
         if (sum == 0) return DifferenceFrom(range, []);
         if (range.Digits == NameRange.DigitsMax) return DifferenceFrom(range, [sum]);
 
-        var recent = range == NameRange.Root ? index.Since(sum) : null;
+        var recent = range == NameRange.Root ? Since(sum) : null;
         _visitedCount += recent?.Missing.Count ?? 0;
         return recent is { Missing.Count: > 1 } && BytesOf(recent) > ReplyBytesMax ? null : recent;
     }
+
+    private TagDifference? Since(ulong sum) => bucket.SyncRules.KeepsSumsApart
+        ? index.Since(sum)
+        : bucket.Tags.AllOf(bucket.Key).Select(any => any.Since(sum)).FirstOrDefault(found => found is not null);
 
     private TagDifference? DifferenceFrom(NameRange range, IReadOnlyList<ulong> tags)
     {
@@ -91,15 +99,16 @@ internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, bool m
 
         // Only names with the same hash can exceed this together, because their range cannot be split.
         var bytesLeft = DeviceLimits.DocumentBytesMax;
-        foreach (var document in difference.Missing)
+        foreach (var document in difference.Missing.Where(document => !_had.ContainsKey(document.Tag)))
         {
             var items = document.TextBytes <= bytesLeft ? bucket.Drafts.TreeOf(document.Key) : default;
             var (text, _) = await DocumentTag.Read(items, bucket.Drafts.Table, bucket.Now, bucket.Slicer);
             bytesLeft -= text.Length;
-            documents.Add(new TaggedDocument(document.Key.Name, document.Tag, text));
+            documents.Add(new TaggedDocument(document.Key.Name, document.Tag, text) { Identity = document.Identity });
             await bucket.Slicer.Visit(text.Length);
         }
 
-        return new RangeAnswer(range, Sums: null, documents, difference.Gone);
+        var kept = difference.Missing.Select(document => document.Tag).Where(_had.ContainsKey).Select(tag => _had[tag]);
+        return new RangeAnswer(range, Sums: null, documents, difference.Gone) { Kept = [.. kept] };
     }
 }

@@ -36,9 +36,12 @@ internal sealed class SortedKeys(Key anyOfType) : IKeySizes
     /// <summary>Reports the flat form of each key, with its share of <see cref="Bytes"/>.</summary>
     public Sliced Measure(EntrySize report, Slicer slicer) => _entries.Measure(report, slicer);
 
-    /// <summary>The next key of the same bucket; null if there is none.</summary>
-    public Key? After(Key key) =>
-        _entries.From([.. key.Flat, 0]) is { } next && next.AsSpan().StartsWith(key.BucketPrefix) ? Key.OfFlat(next) : null;
+    /// <summary>The keys of a bucket from one name up to, but not including, another. They may change between two steps.</summary>
+    public IEnumerable<Key> Between(Key bucket, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high)
+    {
+        var start = bucket.AtomicSibling([]).Flat;
+        return _entries.Between([.. start, .. low], [.. start, .. high], isDescending: false).Select(flat => Key.OfFlat(flat));
+    }
 
     void IKeySizes.Add(ReadOnlySpan<byte> flat, long heldBytes, int itemBytes)
     {

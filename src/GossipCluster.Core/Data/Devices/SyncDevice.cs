@@ -31,6 +31,24 @@ public sealed record SyncDevice : OnDevices
     /// <summary>The ranges to compare.</summary>
     public IReadOnlyList<RangeQuestion> Ranges { get; }
 
+    /// <summary>The version of the protocol, 1 or 2.</summary>
+    public int Version { get; init; } = 1;
+
+    /// <summary>The documents that the device may read and write.</summary>
+    public DeviceAccess Access { get; init; } = DeviceAccess.Whole;
+
+    /// <summary>What the node that has taken the request knows about restores of this cluster.</summary>
+    public History History { get; init; }
+
+    /// <summary>The era of the mark that the device knows.</summary>
+    public ulong Era { get; init; }
+
+    /// <summary>The <see cref="DeviceReply.Origin"/> that the device has got with its mark.</summary>
+    public ulong Origin { get; init; }
+
+    /// <summary>The tags of documents that the device can produce itself, so that the reply need not have them.</summary>
+    public IReadOnlyList<ulong> Have { get; init; } = [];
+
     /// <summary>The id of the device's mark; null to register.</summary>
     public ulong? Mark { get; init; }
 
@@ -51,10 +69,15 @@ public sealed record SyncDevice : OnDevices
     public override string? Complaint => Device.Complaint ?? CheckNumbers() ?? CheckRanges() ?? CheckChanges();
 
     /// <inheritdoc/>
-    public override Capability? Needs =>
-        Changes.SelectMany(change => change.Steps).Max(step => step.Needs) ?? (IsExtended ? Capability.Elements : null);
+    public override Capability? Needs => NeedsSelections
+        ? Capability.Selections
+        : Changes.SelectMany(change => change.Steps).Max(step => step.Needs) ?? (IsExtended ? Capability.Elements : null);
 
-    /// <summary>If its own batch changes the bucket, the request runs again. That saves the device a round trip.</summary>
+    internal bool NeedsSelections => Version > 1 || !Access.IsWhole;
+
+    internal BucketView View => new(Access.Reads, HasIdentities: Version > 1);
+
+    /// <summary>If its own batch changes the mark, the request runs again. That saves the device a round trip.</summary>
     internal override Patience Patience => new() { ForChange = WaitTime, RunsAgain = true };
 
     internal override ICase<OperationResult> ResultForm => DeviceResults.Reply;
@@ -72,6 +95,7 @@ public sealed record SyncDevice : OnDevices
 
     private string? CheckNumbers()
     {
+        if (Version is not (1 or 2)) return "The version is 1 or 2.";
         if (Revision is < 0 or > NumberMax || Epoch is < 0 or > NumberMax) return $"Revision and epoch are from 0 to {NumberMax}.";
         if (UserDevicesMax is < 1 or > DevicesMax) return $"The limit of a user's devices is from 1 to {DevicesMax}.";
         return WaitTime < TimeSpan.Zero || WaitTime > WaitMax ? $"A request waits for 0 to {(int)WaitMax.TotalSeconds} seconds." : null;
@@ -79,6 +103,7 @@ public sealed record SyncDevice : OnDevices
 
     private string? CheckRanges()
     {
+        if (Have.Count > HaveMax) return $"A request offers at most {HaveMax} documents.";
         if (Ranges.Count > RangesMax) return $"A request has at most {RangesMax} ranges.";
         if (Ranges.Any(asked => !asked.Range.IsValid)) return $"A prefix has 0 to {NameRange.DigitsMax} hexadecimal digits.";
         if (Ranges.Any(asked => asked.Tags?.Count > RangeTagsMax)) return $"A range has at most {RangeTagsMax} tags. Send their sum.";
@@ -98,6 +123,8 @@ public sealed record SyncDevice : OnDevices
                 return $"The start and the number of a change are from 1 to {NumberMax}.";
             if (lastOfRun.TryGetValue(change.Run, out var last) && (change.Start != last.Start || change.Number != last.Number + 1))
                 return "The changes of a run must have the same start, and consecutive numbers.";
+            if (change.Repeats is { Id: 0 } or { Number: < 0 or > NumberMax })
+                return $"A repeat names an id other than 0, and a number from 0 to {NumberMax}.";
             if (change.Needs.Any(needed => needed < 0 || needed >= position))
                 return "A change can only need earlier changes of the same request.";
 

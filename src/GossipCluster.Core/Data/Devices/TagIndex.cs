@@ -5,14 +5,17 @@ namespace GossipCluster.Core.Data.Devices;
 /// <summary>What a device must do to have the bucket's documents of a range: store these, and delete those with these tags.</summary>
 internal sealed record TagDifference(List<DocumentTag> Missing, List<ulong> Gone);
 
-/// <summary>The tags of one bucket's documents. It is derived, and exists only in memory (docs/design.md#0082).</summary>
+/// <summary>The tags of the documents in one view. It is derived, and exists only in memory (docs/design.md#0082).</summary>
 /// <remarks>Invariant: a key that the walk has passed is <see cref="Stale"/>, or has the tag of its durable items.</remarks>
-internal sealed class TagIndex(Key bucket, int recentSumsMin)
+internal sealed class TagIndex(Key bucket, BucketView view, int recentSumsMin)
 {
     // Estimates of the heap, without the bytes of the keys.
     private const int EmptyBytes = 800;
     private const int DocumentBytes = 160;
     private const int ReferenceBytes = 80;
+
+    // A bucket can have thousands of small selections, so each remembers about as many sums as it has documents.
+    private const int SumsOfSelectionMin = 64;
 
     private static readonly Comparer<DocumentTag> ByEnd = Comparer<DocumentTag>.Create(
         (one, other) => one.ValidUntil == other.ValidUntil ? one.Key.CompareTo(other.Key) : one.ValidUntil.CompareTo(other.ValidUntil));
@@ -22,16 +25,23 @@ internal sealed class TagIndex(Key bucket, int recentSumsMin)
     private readonly List<(Key Key, ulong? TagBefore, ulong SumBefore)> _recent = [];
     private long _keyBytes;
 
+    public BucketView View => view;
+
     public TagTree Tree { get; } = new(NameRange.Root);
 
     public StaleKeys Stale { get; } = new(bucket);
 
     public int Count => _byKey.Count;
 
-    /// <summary>The last key that the first walk through the bucket has passed; null after its end.</summary>
-    public Key? WalkedUpTo { get; set; } = bucket.AtomicSibling([]);
+    /// <summary>The keys that the first walk has yet to visit; null before it begins.</summary>
+    public Candidates? Unvisited { get; set; }
 
-    public bool IsWalked => WalkedUpTo is null;
+    public bool IsWalked => Unvisited is { Current: null };
+
+    public bool IsFarBehind => Stale.Count > Count + DeviceLimits.DocumentsMax;
+
+    /// <summary>Grows with each commit that concerns the view, and when the index is dropped.</summary>
+    public long Version { get; private set; }
 
     /// <summary>True once it has had the tags of all documents.</summary>
     public bool IsBuilt { get; set; }
@@ -43,10 +53,18 @@ internal sealed class TagIndex(Key bucket, int recentSumsMin)
     public long UsedAt { get; private set; }
 
     /// <summary>The approximate memory that the index takes.</summary>
-    public long Bytes =>
-        EmptyBytes + _keyBytes + ((long)Count * DocumentBytes) + ((long)(_recent.Count + _expiring.Count + Stale.Count) * ReferenceBytes);
+    public long Bytes => EmptyBytes + _keyBytes + (view.Selection?.Bytes ?? 0)
+        + ((long)Count * DocumentBytes) + ((long)(_recent.Count + _expiring.Count + Stale.Count) * ReferenceBytes);
 
     public DocumentTag? Find(Key key) => _byKey.GetValueOrDefault(key);
+
+    public void NoteChange(Key key)
+    {
+        Stale.Add(key);
+        EndWaits();
+    }
+
+    public void EndWaits() => Version++;
 
     /// <summary>Begins a request. Documents that have expired become stale.</summary>
     public void Use(long now)
@@ -68,7 +86,7 @@ internal sealed class TagIndex(Key bucket, int recentSumsMin)
         if (document is not null) Add(document);
     }
 
-    /// <summary>What has changed since the whole bucket had this sum; null if it has not had it recently.</summary>
+    /// <summary>What has changed since the whole view had this sum; null if it has not had it recently.</summary>
     /// <remarks>A sum names a set of documents. So it does not matter whether the states in between were ever chosen.</remarks>
     public TagDifference? Since(ulong sum)
     {
@@ -89,10 +107,11 @@ internal sealed class TagIndex(Key bucket, int recentSumsMin)
 
     private void Remember(Key key, ulong? tagBefore)
     {
-        if (_recent.Count == 2 * recentSumsMin)
+        var keptCount = view.Selection is null ? recentSumsMin : Math.Min(recentSumsMin, SumsOfSelectionMin + Count);
+        if (_recent.Count >= 2 * keptCount)
         {
-            _keyBytes -= _recent.Take(recentSumsMin).Sum(change => change.Key.Flat.Length);
-            _recent.RemoveRange(0, recentSumsMin);
+            _keyBytes -= _recent.Take(keptCount).Sum(change => change.Key.Flat.Length);
+            _recent.RemoveRange(0, keptCount);
         }
 
         _recent.Add((key, tagBefore, Tree.Sum));

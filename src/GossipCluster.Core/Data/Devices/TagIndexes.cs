@@ -5,19 +5,19 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Devices;
 
-/// <summary>A <see cref="TagIndex"/> for each bucket of a replica that devices have recently asked for.</summary>
+/// <summary>A <see cref="TagIndex"/> for each view of a replica's buckets that devices have recently asked for.</summary>
 internal sealed class TagIndexes(DurableState durable) : IDerivedData
 {
     private static readonly TimeSpan IdleTimeMax = TimeSpan.FromHours(1);
     private static readonly TimeSpan IdleTimeMaxIfShort = 2 * DeviceLimits.WaitMax;
 
-    private readonly Dictionary<Key, TagIndex> _byBucket = [];
+    private readonly Dictionary<Key, BucketTags> _byBucket = [];
     private readonly List<SortedKeys> _keysOfTypes = [];
 
     public bool IsEmpty => _byBucket.Count == 0 && _keysOfTypes.Count == 0;
 
     /// <summary>The approximate memory that the indexes take.</summary>
-    public long Bytes => IsEmpty ? 0 : _byBucket.Values.Sum(index => index.Bytes) + _keysOfTypes.Sum(keys => keys.Bytes);
+    public long Bytes => IsEmpty ? 0 : _byBucket.Values.Sum(tags => tags.Bytes) + _keysOfTypes.Sum(keys => keys.Bytes);
 
     public static TagIndexes Of(DurableState durable)
     {
@@ -28,17 +28,16 @@ internal sealed class TagIndexes(DurableState durable) : IDerivedData
         return tags;
     }
 
-    public bool IsBuilt(Key bucket) => _byBucket.GetValueOrDefault(bucket) is { IsBuilt: true };
+    public TagIndex? Find(Key bucket, BucketView view) => _byBucket.GetValueOrDefault(bucket)?.Find(view);
 
-    /// <summary>Returns the index of a bucket for a request. A new one is empty.</summary>
-    public TagIndex Use(Key bucket, long now, int recentSumsMin)
+    public IEnumerable<TagIndex> AllOf(Key bucket) => _byBucket[bucket].Indexes;
+
+    /// <summary>Returns the index of a view for a request. A new one is empty.</summary>
+    public TagIndex Use(Key bucket, BucketView view, long now, DeviceSyncRules rules)
     {
-        if (!_byBucket.TryGetValue(bucket, out var index))
-        {
-            index = new TagIndex(bucket, recentSumsMin);
-            _byBucket.Add(bucket, index);
-        }
+        if (!_byBucket.ContainsKey(bucket)) _byBucket.Add(bucket, new BucketTags(bucket, durable, rules));
 
+        var index = Find(bucket, view) ?? _byBucket[bucket].Add(view);
         index.Use(now);
         return index;
     }
@@ -55,15 +54,10 @@ internal sealed class TagIndexes(DurableState durable) : IDerivedData
     /// <summary>A commit computes no tag. It leaves that to the next request of a device.</summary>
     public void NoteChange(Key key, ItemTree tree)
     {
-        if (IsEmpty || FindKeysOfType(key) is not { } keys || key.AtomicBucket is not { } bucket) return;
+        if (IsEmpty || key.AtomicBucket is not { } bucket) return;
 
-        keys.Update(key, hasItems: !tree.IsEmpty);
-        if (!_byBucket.TryGetValue(bucket, out var index)) return;
-
-        index.Stale.Add(key);
-
-        // Keys that come and go must not pile up while no device asks.
-        if (index.Stale.Count > index.Count + DeviceLimits.DocumentsMax) _byBucket.Remove(bucket);
+        FindKeysOfType(key)?.Update(key, hasItems: !tree.IsEmpty);
+        _byBucket.GetValueOrDefault(bucket)?.NoteChange(key, tree);
     }
 
     public void NoteRewrite(Rewrite rewrite)
@@ -74,9 +68,10 @@ internal sealed class TagIndexes(DurableState durable) : IDerivedData
     public void DropIdle(long now, bool isMemoryShort)
     {
         var timeMax = isMemoryShort ? IdleTimeMaxIfShort : IdleTimeMax;
-        foreach (var (bucket, index) in _byBucket)
+        foreach (var (bucket, tags) in _byBucket)
         {
-            if (Math.Abs(now - index.UsedAt) > timeMax.TotalMilliseconds) _byBucket.Remove(bucket);
+            tags.Drop(index => Math.Abs(now - index.UsedAt) > timeMax.TotalMilliseconds);
+            if (tags.Indexes.Count == 0) _byBucket.Remove(bucket);
         }
 
         _keysOfTypes.RemoveAll(keys => !_byBucket.Keys.Any(keys.IsFor));
@@ -85,18 +80,20 @@ internal sealed class TagIndexes(DurableState durable) : IDerivedData
     /// <summary>Reports all <see cref="Bytes"/>, each part with the flat form of a key of its bucket.</summary>
     public async Sliced Measure(EntrySize report, Slicer slicer)
     {
-        foreach (var (bucket, index) in _byBucket) report(bucket.Flat, index.Bytes);
+        foreach (var (bucket, tags) in _byBucket) report(bucket.Flat, tags.Bytes);
         foreach (var keys in _keysOfTypes.ToArray()) await keys.Measure(report, slicer);
     }
 
     public void Clear()
     {
+        foreach (var tags in _byBucket.Values) tags.Drop(_ => true);
         _byBucket.Clear();
         _keysOfTypes.Clear();
     }
 
     /// <summary>For tests: compares the indexes with a scan of all keys. Returns null, or the first difference.</summary>
-    public string? FindMismatch() => _byBucket.Values.Where(index => index.IsWalked).Select(FindMismatch).OfType<string>().FirstOrDefault();
+    public string? FindMismatch() =>
+        _byBucket.Keys.SelectMany(AllOf).Where(index => index.IsWalked).Select(FindMismatch).OfType<string>().FirstOrDefault();
 
     private SortedKeys? FindKeysOfType(Key key)
     {
@@ -117,7 +114,7 @@ internal sealed class TagIndexes(DurableState durable) : IDerivedData
         var keys = durable.Keys.Select(entry => entry.Key).Where(index.Stale.IsOfBucket).Union(indexed.Select(document => document.Key));
         foreach (var key in keys.Where(key => !index.Stale.Contains(key)))
         {
-            var scanned = DocumentTag.Of(key, durable.TreeOf(key), durable.Table, index.UsedAt, Slicer.Unlimited).GetResult();
+            var scanned = DocumentTag.Of(index.View, key, durable.TreeOf(key), durable.Table, index.UsedAt, Slicer.Unlimited).GetResult();
             if (scanned?.Tag != index.Find(key)?.Tag) return $"The index has a wrong tag for {key}.";
         }
 

@@ -39,6 +39,22 @@ internal sealed class TagUpdate(BucketDraft bucket, TagIndex index)
 
     private async Sliced Walk()
     {
+        var selection = index.View.Selection;
+        if (Candidates.NeedSortedKeys(selection) && !await TrySortKeys()) return;
+
+        // An id compaction can empty an index during a pause.
+        if (index.Unvisited is null && !bucket.CanWalk(selection)) return;
+
+        index.Unvisited ??= new Candidates(bucket, selection);
+        while (_workLeft > 0 && index.Unvisited.Current is { } key)
+        {
+            await Renew(key);
+            index.Unvisited.Advance();
+        }
+    }
+
+    private async Sliced<bool> TrySortKeys()
+    {
         var keys = bucket.Tags.KeysOfType(bucket.Key);
         while (_workLeft > 0 && !keys.IsComplete)
         {
@@ -46,12 +62,7 @@ internal sealed class TagUpdate(BucketDraft bucket, TagIndex index)
             await Spend(visitedCount * Slicer.LookupBytes);
         }
 
-        while (_workLeft > 0 && index.WalkedUpTo is { } last)
-        {
-            var next = keys.After(last);
-            if (next is { } key) await Renew(key);
-            index.WalkedUpTo = next;
-        }
+        return bucket.Tags.KeysOfType(bucket.Key).IsComplete;
     }
 
     private async Sliced Renew(Key key)
@@ -61,7 +72,7 @@ internal sealed class TagUpdate(BucketDraft bucket, TagIndex index)
         FollowDraft();
 
         var tree = drafts.TreeOf(key);
-        var document = await DocumentTag.Of(key, tree, drafts.Table, bucket.Now, bucket.Slicer);
+        var document = await DocumentTag.Of(index.View, key, tree, drafts.Table, bucket.Now, bucket.Slicer);
         index.Set(key, document);
         await Spend(DocumentWork + tree.ByteCount);
     }

@@ -9,8 +9,8 @@ namespace GossipCluster.Core.Data.Documents;
 /// <summary>The payload of a version, an append or an owner item: see <see cref="DocumentPath"/>.</summary>
 /// <remarks>
 /// <code>
-/// payload := [00 id] flags signed(timestamp - time of the id) [varint(item count)] [prefixed(owner...)] text
-/// flags   := 01, plus 02 for a marker, which has a count and no text, plus 04 if there are owners
+/// payload := [00 id] flags signed(timestamp - time of the id) [varint(item count)] [prefixed(owner...)] [identity] text
+/// flags   := 01, plus 02 for a marker, which has a count and no text, plus 04 if there are owners, plus 08 for an identity
 /// </code>
 /// The <i>owners</i> of an edit are the <see cref="Creation"/>s of the object that it was made in (docs/design.md#0077), or the items
 /// with the text that it edits.
@@ -20,6 +20,7 @@ internal readonly ref struct DocumentItem
     private const byte Plain = 1;
     private const byte MarkerFlag = 2;
     private const byte OwnersFlag = 4;
+    private const byte IdentityFlag = 8;
 
     private readonly ReadOnlySpan<byte> _owners;
     private readonly int _itemCount;
@@ -34,8 +35,9 @@ internal readonly ref struct DocumentItem
         Timestamp = unchecked(reader.ReadSigned() + (Id.IsEmpty ? 0 : TicksOf(WriteId.MadeAtOf(Id))));
         if (IsMarker) _itemCount = reader.ReadInt(int.MaxValue, "the number of items of an object");
         if ((flags & OwnersFlag) != 0) _owners = reader.ReadPrefixed();
+        if ((flags & IdentityFlag) != 0) Identity = DocumentIdentity.Form.Read(ref reader);
         Text = payload[^reader.Remaining..];
-        _isMalformed = reader.Failed || (flags & ~(MarkerFlag | OwnersFlag)) != Plain;
+        _isMalformed = reader.Failed || (flags & ~(MarkerFlag | OwnersFlag | IdentityFlag)) != Plain;
     }
 
     /// <summary>The id of the write; empty if it had none.</summary>
@@ -45,6 +47,9 @@ internal readonly ref struct DocumentItem
     public long Timestamp { get; }
 
     public bool IsMarker { get; }
+
+    /// <summary>Only a version of the document itself can have one: see <see cref="DocumentIdentity"/>.</summary>
+    public uint? Identity { get; }
 
     /// <summary>For a version: true if it says that an element or member of a text was removed.</summary>
     public bool IsGone => !IsMarker && Text.IsEmpty;
@@ -88,16 +93,15 @@ internal readonly ref struct DocumentItem
     }
 
     /// <summary>Writes what stands between the id and the text. Only a marker has an <paramref name="itemCount"/>.</summary>
-    public static void WriteHead(WireWriter payload, WriteId? id, long timestamp, int? itemCount, IReadOnlyList<Creation> owners)
+    public static void WriteHead(
+        WireWriter payload, WriteId? id, long timestamp, int? itemCount, IReadOnlyList<Creation> owners, uint? identity = null)
     {
-        payload.WriteByte((byte)(Plain | (itemCount is null ? 0 : MarkerFlag) | (owners.Count == 0 ? 0 : OwnersFlag)));
+        var flags = (itemCount is null ? 0 : MarkerFlag) | (owners.Count == 0 ? 0 : OwnersFlag) | (identity is null ? 0 : IdentityFlag);
+        payload.WriteByte((byte)(Plain | flags));
         payload.WriteSigned(timestamp - TicksOf(id?.MadeAt ?? 0));
         if (itemCount is { } count) payload.WriteCount(count);
-        if (owners.Count == 0) return;
-
-        var start = payload.BeginPrefixed();
-        for (var i = 0; i < owners.Count; i++) owners[i].Write(payload);
-        payload.EndPrefixed(start);
+        if (owners.Count > 0) WriteOwners(payload, owners);
+        if (identity is { } given) DocumentIdentity.Form.Write(payload, given);
     }
 
     /// <summary>The creation that ends with the marker or text with this dot.</summary>
@@ -113,6 +117,13 @@ internal readonly ref struct DocumentItem
         }
 
         return false;
+    }
+
+    private static void WriteOwners(WireWriter payload, IReadOnlyList<Creation> owners)
+    {
+        var start = payload.BeginPrefixed();
+        for (var i = 0; i < owners.Count; i++) owners[i].Write(payload);
+        payload.EndPrefixed(start);
     }
 
     private static long TicksOf(long milliseconds) => milliseconds * TimeSpan.TicksPerMillisecond;

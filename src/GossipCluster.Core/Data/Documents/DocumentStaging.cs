@@ -13,7 +13,7 @@ namespace GossipCluster.Core.Data.Documents;
 internal sealed class DocumentStaging(OperationStager stager)
 {
     private readonly KeyCursor _cursor = stager.Cursor;
-    private readonly DocumentWriter _writer = new(stager);
+    private DocumentWriter _writer;
 
     private DocumentGuards? _guards;
 
@@ -25,6 +25,7 @@ internal sealed class DocumentStaging(OperationStager stager)
 
     public async Sliced<OperationError?> Stage(EditDocument edit)
     {
+        _writer = new DocumentWriter(stager, edit);
         if (edit.Expect.Count > 0)
         {
             _guards = new DocumentGuards(stager);

@@ -16,6 +16,9 @@ internal static class DocumentWire
     private const byte WithKinds = 0x80;
     private const byte WithKindsAndLocal = 0x81;
 
+    // This and an identity can come before all of that.
+    private const byte WithIdentity = 0x82;
+
     private enum Kind : byte
     {
         Set = 1,
@@ -34,6 +37,12 @@ internal static class DocumentWire
 
     public static void Write(WireWriter writer, EditDocument edit)
     {
+        if (edit.Identity is { } identity)
+        {
+            writer.WriteByte(WithIdentity);
+            DocumentIdentity.Form.Write(writer, identity);
+        }
+
         var hasKinds = edit.IsLocal || edit.Expect.Any(expected => expected.Kind != ExpectationKind.Value);
         if (hasKinds) writer.WriteByte(edit.IsLocal ? WithKindsAndLocal : WithKinds);
 
@@ -49,6 +58,7 @@ internal static class DocumentWire
 
     public static EditDocument Read(ref WireReader reader)
     {
+        var identity = ReadIdentity(ref reader);
         var ahead = reader;
         var first = ahead.ReadByte();
         var hasKinds = first is WithKinds or WithKindsAndLocal;
@@ -62,7 +72,16 @@ internal static class DocumentWire
             expect.Add(new Expectation(ElementList.Read(ref reader), reader.ReadPrefixed().ToArray()) { Kind = kind });
         }
 
-        return new EditDocument(root) { Expect = expect, IsLocal = first == WithKindsAndLocal };
+        return new EditDocument(root) { Expect = expect, IsLocal = first == WithKindsAndLocal, Identity = identity };
+    }
+
+    private static uint? ReadIdentity(ref WireReader reader)
+    {
+        var ahead = reader;
+        if (ahead.ReadByte() != WithIdentity) return null;
+
+        reader.ReadByte();
+        return DocumentIdentity.Form.Read(ref reader);
     }
 
     private static void Write(WireWriter writer, DocumentStep step)

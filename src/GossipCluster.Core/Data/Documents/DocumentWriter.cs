@@ -7,7 +7,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Documents;
 
 /// <summary>Adds the items of a document at the place of the cursor: see <see cref="DocumentPath"/>.</summary>
-internal readonly struct DocumentWriter(OperationStager stager)
+internal readonly struct DocumentWriter(OperationStager stager, EditDocument? edit = null)
 {
     /// <summary>The size of the longest text.</summary>
     public int BytesMax => DocumentType.MemberBytesMax(stager.Ids.Limits);
@@ -154,8 +154,9 @@ internal readonly struct DocumentWriter(OperationStager stager)
 
     private void Add(long timestamp, int? itemCount, IReadOnlyList<Creation> owners, ReadOnlySpan<byte> text)
     {
+        var identity = Cursor.Path is [_, ItemPath.Value] ? DocumentIdentity.ForVersion(stager, edit, isDefault: timestamp < 0) : null;
         stager.Ids.StartPayload(hasContent: true);
-        DocumentItem.WriteHead(stager.Writer.Payload, stager.Ids.Id, timestamp, itemCount, owners);
+        DocumentItem.WriteHead(stager.Writer.Payload, stager.Ids.Id, timestamp, itemCount, owners, identity);
         stager.Writer.Payload.WriteBytes(text);
         stager.Writer.Add();
     }

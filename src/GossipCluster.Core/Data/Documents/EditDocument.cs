@@ -16,14 +16,17 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
     /// <summary>True if its guards need no decision. One primary of the region then checks them (docs/design.md#0086).</summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>For the put of a restore: the <see cref="DocumentIdentity"/> that the document gets, even if it exists.</summary>
+    public uint? Identity { get; init; }
+
+    /// <summary>The identity that the document gets if this edit creates it. The proposer sets it, so it does not travel.</summary>
+    internal uint? IdentityIfNew { get; init; }
+
     /// <summary>True if the edit must decide, inside a <see cref="Operation.Conditional"/>.</summary>
     public bool MustDecide => !IsLocal && (Expect.Count > 0 || HasBound);
 
     /// <inheritdoc/>
-    public override Capability? Needs =>
-        IsLocal || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector) || HasStep(Root, NeedsElements)
-            ? Capability.Elements
-            : null;
+    public override Capability? Needs => Identity is not null ? Capability.Selections : HasNewerSteps ? Capability.Elements : null;
 
     /// <inheritdoc/>
     public override bool IsRepeatable => false;
@@ -44,6 +47,9 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
 
     /// <summary>After an unknown outcome, a client repeats the edit without its local guards.</summary>
     internal override Operation ForReceipt => IsLocal ? new EditDocument(Root) : this;
+
+    private bool HasNewerSteps =>
+        IsLocal || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector) || HasStep(Root, NeedsElements);
 
     private bool HasBound => HasStep(Root, step => step is DocumentStep.Increment { AtLeast: not null });
 

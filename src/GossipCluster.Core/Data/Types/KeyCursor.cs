@@ -15,6 +15,9 @@ internal sealed class KeyCursor(ReplicaTable table)
     /// <summary>The items of the key, without the fields that the write has removed.</summary>
     public ItemTree Tree { get; set; }
 
+    /// <summary>The items before the write.</summary>
+    public ItemTree Original { get; private set; }
+
     /// <summary>Says which items of the key do not count; null if all do.</summary>
     public KeyNotes? Notes { get; private set; }
 
@@ -81,11 +84,17 @@ internal sealed class KeyCursor(ReplicaTable table)
     public void Start(ItemTree tree, KeyNotes? notes, byte root, DotSource self)
     {
         (Tree, Notes, Root, Self) = (tree, notes, root, self);
+        Original = tree;
         _path.Start(root);
     }
 
     /// <summary>Forgets the last key, which may be large and deleted.</summary>
-    public void Release() => (Tree, Notes) = (default, null);
+    public void Release()
+    {
+        Tree = default;
+        Original = default;
+        Notes = null;
+    }
 
     /// <summary>Goes to a place below this one. Disposing the result returns.</summary>
     public Place Enter(byte node, ReadOnlySpan<byte> rest = default)

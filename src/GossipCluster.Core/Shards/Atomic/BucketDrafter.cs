@@ -42,7 +42,7 @@ internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room, IndexB
     {
         var staged = await operation.Draft(bucket);
         var awaited = bucket.Awaited?.Select(bucket.Drafts.HomeOf).ToArray();
-        return new DraftResult(staged, bucket.Drafts.Clock, State: null) { Awaited = awaited };
+        return new DraftResult(staged, bucket.Drafts.Clock, State: null) { Awaited = awaited, HasNews = bucket.HasNews };
     }
 
     private static async Sliced<DraftResult> RunOnKey(BucketDraft bucket, WriteCommand write)

@@ -41,6 +41,9 @@ internal readonly record struct DraftResult(StageResult Staged, DotSet Clock, Re
     /// <summary>True if its own batch has changed one of these keys, so that it runs again at once.</summary>
     public bool IsOutdated { get; init; }
 
+    /// <summary>Says whether a commit has changed something else that it waits for; null if it waits only for these keys.</summary>
+    public Func<bool>? HasNews { get; init; }
+
     /// <summary>Why the command was taken back; null if it was not.</summary>
     public RefusalReason? Refusal { get; init; }
 

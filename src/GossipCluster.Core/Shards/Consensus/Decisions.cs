@@ -24,6 +24,9 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     public override bool IsBusy => _busy.Count > 0;
 
+    /// <inheritdoc cref="KeyWaits.WokenCount"/>
+    public long WokenCount => _waits.WokenCount;
+
     public override void AddRoutes(Routes routes)
     {
         routes.On<VoteRequest>((at, request) => Receive(SeatOf(replicas[at.Replica], request.Ballot.Type), at.From, request));
@@ -143,8 +146,8 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         var waits = result.Awaited is not null && request.TryWait(result);
         if (result.Refusal is { } refusal) request.Continue(refusal);
         else if (!waits) request.Decided(result, chosen.Copies);
-        else if (result.IsOutdated) request.Wake();
-        else _waits.Add(request, result.Awaited!);
+        else if (result.IsOutdated || result.HasNews?.Invoke() == true) request.Wake();
+        else _waits.Add(request, result.Awaited!, result.HasNews);
     }
 
     private RunningDecision? RequestOf(ulong number) => parts.Running[number] as RunningDecision;

@@ -72,7 +72,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
         HashSet<Key>? changed = null;
         foreach (var command in commands.Where(command => command.Result.Awaited is not null))
         {
-            changed ??= [.. deltas.Select(delta => delta.Key), .. deltas.Select(delta => delta.Key.AtomicBucket).OfType<Key>()];
+            changed ??= [.. deltas.Select(delta => delta.Key)];
             if (!changed.Overlaps(command.Result.Awaited!)) continue;
 
             var runsAgain = command.Write.Operation.Patience.RunsAgain;

@@ -9,14 +9,15 @@ internal sealed class KeyWaits
 {
     private readonly Dictionary<Key, HashSet<RunningDecision>> _byKey = [];
     private readonly Dictionary<KeyRequest, IReadOnlyList<Key>> _keysOf = [];
+    private readonly Dictionary<RunningDecision, Func<bool>> _conditions = [];
 
-    // Finding the bucket of a key allocates, so that is done only while a request waits for a whole bucket.
-    private int _bucketWaitCount;
+    /// <summary>How often a change has made a waiting request run again.</summary>
+    public long WokenCount { get; private set; }
 
-    public void Add(RunningDecision request, IReadOnlyList<Key> keys)
+    public void Add(RunningDecision request, IReadOnlyList<Key> keys, Func<bool>? hasNews)
     {
         _keysOf.Add(request, keys);
-        _bucketWaitCount += keys.Count(IsBucket);
+        if (hasNews is not null) _conditions.Add(request, hasNews);
         foreach (var key in keys)
         {
             if (_byKey.TryGetValue(key, out var waiting)) waiting.Add(request);
@@ -28,10 +29,10 @@ internal sealed class KeyWaits
     public void Wake(Batch batch)
     {
         if (_byKey.Count == 0) return;
-        foreach (var key in batch.ChangedKeys)
+        foreach (var key in batch.ChangedKeys) Wake(key);
+        foreach (var (request, hasNews) in _conditions)
         {
-            Wake(key);
-            if (_bucketWaitCount > 0 && key.AtomicBucket is { } bucket) Wake(bucket);
+            if (hasNews()) Wake(request);
         }
     }
 
@@ -39,7 +40,7 @@ internal sealed class KeyWaits
     {
         if (!_keysOf.Remove(request, out var keys)) return;
 
-        _bucketWaitCount -= keys.Count(IsBucket);
+        _conditions.Remove((RunningDecision)request);
         foreach (var key in keys)
         {
             if (!_byKey.TryGetValue(key, out var waiting)) continue;
@@ -49,15 +50,16 @@ internal sealed class KeyWaits
         }
     }
 
-    private static bool IsBucket(Key key) => key.IsHidden && key.NameBytes.IsEmpty;
-
     private void Wake(Key key)
     {
         if (!_byKey.Remove(key, out var waiting)) return;
-        foreach (var request in waiting)
-        {
-            Remove(request);
-            request.Wake();
-        }
+        foreach (var request in waiting) Wake(request);
+    }
+
+    private void Wake(RunningDecision request)
+    {
+        Remove(request);
+        WokenCount++;
+        request.Wake();
     }
 }

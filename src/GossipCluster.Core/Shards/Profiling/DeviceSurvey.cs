@@ -1,6 +1,8 @@
 using System.Text;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Profiling;
 
@@ -25,15 +27,38 @@ internal sealed class DeviceSurvey
     {
         if (DeviceRoster.UserOf(key) is not { } user) return;
 
-        _devices.EntryOf(key.BucketPrefix).Add();
+        var devices = _devices.EntryOf(key.BucketPrefix);
+        devices.Add();
+        devices.Marks.Add(key);
         _users.EntryOf([.. key.BucketPrefix, .. Encoding.UTF8.GetBytes(user)]).Add();
     }
 
-    public IEnumerable<CapacityUse> NearLimits(KeyTable keys)
+    public async Sliced<List<CapacityUse>> NearLimits(DurableState durable, Slicer slicer)
     {
-        var documents = _documents.Entries.Select(bucket => UseOf(Capacity.SyncedDocuments, bucket, DeviceLimits.DocumentsMax));
-        var devices = _devices.Entries.Select(bucket => UseOf(Capacity.Devices, bucket, DeviceLimits.DevicesMax));
-        return documents.Concat(devices).Where(use => use.IsNearLimit && HasDevices(keys, use.Place!.Value));
+        var uses = _devices.Entries.Select(bucket => UseOf(Capacity.Devices, bucket, DeviceLimits.DevicesMax)).ToList();
+        foreach (var bucket in _documents.Entries.Where(bucket => CapacityUse.IsNear(bucket.Value.Count, DeviceLimits.DocumentsMax)))
+        {
+            var marks = _devices.Entries.FirstOrDefault(devices => devices.Key == bucket.Key).Value?.Marks;
+            var count = await LargestSelection(marks ?? [], durable, slicer) ?? bucket.Value.Count;
+            uses.Add(new CapacityUse(Capacity.SyncedDocuments, count, DeviceLimits.DocumentsMax, Key.OfFlat(bucket.Key.BucketPrefix)));
+        }
+
+        return uses.FindAll(use => use.IsNearLimit && HasDevices(durable.Keys, use.Place!.Value));
+    }
+
+    /// <summary>Null if a device may get the whole bucket.</summary>
+    private static async Sliced<long?> LargestSelection(List<Key> marks, DurableState durable, Slicer slicer)
+    {
+        long? largest = null;
+        foreach (var tree in marks.Select(durable.TreeOf))
+        {
+            if (DeviceMark.In(tree, durable.Table)?.SelectedCount is not { } count) return null;
+
+            largest = Math.Max(largest ?? 0, count);
+            await slicer.Visit(tree.ByteCount);
+        }
+
+        return largest;
     }
 
     private static CapacityUse UseOf(Capacity kind, KeyValuePair<Key, Tally> entry, int max) =>
@@ -42,6 +67,8 @@ internal sealed class DeviceSurvey
     private sealed class Tally : Weighted
     {
         public long Count { get; private set; }
+
+        public List<Key> Marks => field ??= [];
 
         public void Add()
         {

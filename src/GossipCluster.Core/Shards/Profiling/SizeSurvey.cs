@@ -74,7 +74,7 @@ internal sealed class SizeSurvey : IKeySizes
             await slicer.Visit(VisitBytes * (_visited - before));
         }
 
-        _uses.AddRange(_devices.NearLimits(replica.Durable.Keys));
+        _uses.AddRange(await _devices.NearLimits(replica.Durable, slicer));
 
         // The first primary serves the devices, so its node knows how many the application allows.
         if (countsKeys) _uses.AddRange(Fullest(_devices.Users));

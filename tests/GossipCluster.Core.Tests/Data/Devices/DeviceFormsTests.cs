@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
@@ -30,6 +31,7 @@ public sealed class DeviceFormsTests
         new ListDevices(Till, 5),
         new ForgetDevice(Till),
         new NoteRestore(),
+        new RestoreDevices(1, [new DeviceRecord("epoch"u8.ToArray(), new byte[] { 1, 1 })]),
     ];
 
     [Fact]
@@ -78,6 +80,33 @@ public sealed class DeviceFormsTests
         bucket.Run(new NoteRestore());
         Assert.Equal([1, 1], ((DataValue.Register)bucket.Replica.Read(Key.HiddenSibling("epoch"u8))!).Value.ToArray());
         AssertForm(DeviceMark.Form, new DeviceMark(6, 7, 2, First, Last, Outcomes), $"01 0600000000000000 07 02 10 11 {OfOutcomes}");
+    }
+
+    [Fact]
+    public void The_forms_with_ids_eras_and_selections_do_not_change()
+    {
+        var outcomes = Outcomes with { Runs = [Outcomes.Runs[0] with { Head = 1 }] };
+        var mark = new DeviceMark(6, 7, 2, First, Last, outcomes) { Era = 2, RecentIds = [3], SelectedCount = 4 };
+        AssertForm(DeviceMark.Form, mark, $"02 {Wide(6)} 07 02 10 11 {OfOutcomes} {Wide(1)} 01 {Wide(2)} 01 {Wide(3)} 01 04");
+
+        var answer = new RangeAnswer(Range, null, [new TaggedDocument("a", 1, "{}"u8.ToArray()) { Identity = 2 }], []) { Kept = [3] };
+        var reply = new DeviceReply(DeviceStatus.Ok, 6, 7, 8, null, [answer]) { Era = 4, Origin = 5, Recent = [9] };
+        var ofAnswer = $"{OfRange} 00 01 0161 {Wide(1)} 027B7D 02000000 00 0103";
+        AssertForm(DeviceResults.SyncForm, reply, $"02 00 {Wide(6)} 07 08 00 01 {ofAnswer} 00 00 {Wide(4)} {Wide(5)} 01 {Wide(9)}");
+
+        var change = Change(1) with { Id = 2, After = 3, Repeats = new(4, 5, 6), Creates = new Dictionary<string, uint> { ["a"] = 7 } };
+        var sync = new SyncDevice(Till, [change], [])
+        {
+            Mark = 6, Epoch = 8, Version = 2, History = new History(1, 2), Era = 3, Origin = 4, Have = [5],
+            Access = new DeviceAccess(Selection.Of([new Search { Where = "{}" }], indexes: null), Writes: null, MayHandOver: true),
+        };
+        var ofChange = $"{Wide(1)} 01 01 00 00 00 {Wide(2)} {Wide(3)} 01 {Wide(4)} {Wide(5)} 06 00 01 0161 07000000";
+        var ofAccess = "01 01 01 04246B6579 01 027B7D 00 00 00 00 00 00 00 00 01";
+        var ofEras = $"{Wide(1)} {Wide(2)} {Wide(3)} {Wide(4)}";
+        AssertForm(OperationForm, sync, $"F805 {OfName} 01 {ofChange} 00 01 {Wide(6)} 00 0108 00 64 02 {ofAccess} {ofEras} 01 {Wide(5)}");
+        AssertForm(OperationForm, Operations[4], $"F806 {Wide(1)} 01 0565706F6368 020101");
+
+        static string Wide(int number) => $"0{number}00000000000000";
     }
 
     [Theory]

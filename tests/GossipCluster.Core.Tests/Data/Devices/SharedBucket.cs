@@ -2,6 +2,7 @@ using System.Text;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
@@ -48,6 +49,16 @@ internal sealed class SharedBucket
 
     public IReadOnlyList<Key>? Awaited { get; private set; }
 
+    public Func<bool>? HasNews { get; private set; }
+
+    /// <summary>The records that a backup would have now.</summary>
+    public List<DeviceRecord> Records =>
+    [
+        .. from entry in Replica.Durable.Keys
+           where DeviceRecords.Includes(entry.Key)
+           select new DeviceRecord(entry.Key.NameBytes.ToArray(), ((DataValue.Register)Replica.Read(entry.Key)!).Value),
+    ];
+
     public static Key KeyOf(string name) => Key.AtomicSibling(Encoding.UTF8.GetBytes(name));
 
     public static BatchStep Step(string name, Operation operation) => new(name, new(operation), TimeToLive: null, ReturnsValue: false);
@@ -62,6 +73,14 @@ internal sealed class SharedBucket
 
     public string? TextOf(string name) =>
         Replica.Read(KeyOf(name)) is DocumentValue found ? Encoding.UTF8.GetString(found.Json.Span).Replace('"', '\'') : null;
+
+    public ReplicaIndex Declare(string name)
+    {
+        var index = new ReplicaIndex(new IndexDefinition(Key.Type, 3, name), Replica.Table, IndexRules.Default);
+        ReplicaIndexes.Declare(Replica.Durable, [.. ReplicaIndexes.Of(Replica.Durable), index]);
+        while (!index.IsBuilt) index.BuildStep(Replica.Durable.Keys);
+        return index;
+    }
 
     public DeviceReply Register(DeviceName device) => Sync(new SyncDevice(device, [], []));
 
@@ -85,11 +104,12 @@ internal sealed class SharedBucket
         _features[0] = new DeviceSyncRules { Sizes = Sizes };
         _drafts.Start();
         var slicer = new Slicer(sliceBytes: 512);
-        var bucket = new BucketDraft(_drafts, Target, new WriteContext(Now), long.MaxValue, slicer)
+        var bucket = new BucketDraft(_drafts, Target, new WriteContext(Now) { IsAtomic = true }, long.MaxValue, slicer)
         {
             Room = Room,
             RetryWindow = TimeSpan.FromMinutes(5),
             Reaches = _ => true,
+            IndexOf = name => Array.Find(ReplicaIndexes.Of(Replica.Durable), index => index.Shape.Name == name),
         };
         var work = operation.Draft(bucket);
         while (slicer.IsPaused) slicer.RunSlice();
@@ -99,6 +119,7 @@ internal sealed class SharedBucket
         if (!LosesProposals) TestReplicas.Feed(Replica, proposal.Records);
         Changed = [.. deltas.Select(delta => delta.Key)];
         Awaited = bucket.Awaited;
+        HasNews = bucket.HasNews;
         return result;
     }
 }

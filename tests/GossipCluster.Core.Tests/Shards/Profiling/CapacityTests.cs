@@ -7,6 +7,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Core.Tests.Shards.Profiling;
@@ -24,11 +25,29 @@ public sealed class CapacityTests
     {
         var survey = new DeviceSurvey();
         for (var i = 0; i < 80_000; i++) survey.AddKey(Order.BucketPrefix);
-        Assert.Empty(survey.NearLimits(_replica.Durable.Keys));
+        Assert.Empty(survey.NearLimits(_replica.Durable, Slicer.Unlimited).GetResult());
 
         Register("ann", count: 1);
 
-        Assert.Equal(["SyncedDocuments shops/north/"], survey.NearLimits(_replica.Durable.Keys).Select(TextOf));
+        Assert.Equal(["SyncedDocuments shops/north/"], survey.NearLimits(_replica.Durable, Slicer.Unlimited).GetResult().Select(TextOf));
+    }
+
+    [Theory]
+    [InlineData(200L, 0)]
+    [InlineData(90_000L, 1)]
+    [InlineData(null, 1)]
+    public void The_limit_of_documents_applies_to_the_largest_selection(long? selected, int warnings)
+    {
+        var key = Order.HiddenSibling("device:ann\00"u8);
+        var mark = new WireWriter();
+        DeviceMark.Form.Write(mark, new DeviceMark(1, 0, 0, default, default, new Outcomes(0, [])) { SelectedCount = selected });
+        Register("ann", count: 1);
+        Write(key, new Operation.Assign(mark.ToArray()), DataType.Register);
+        var survey = new DeviceSurvey();
+        survey.AddHidden(key);
+        for (var i = 0; i < 200_000; i++) survey.AddKey(Order.BucketPrefix);
+
+        Assert.Equal(warnings, survey.NearLimits(_replica.Durable, Slicer.Unlimited).GetResult().Count);
     }
 
     [Fact]
@@ -103,7 +122,7 @@ public sealed class CapacityTests
     {
         AddIndex();
         TagIndexes.Of(_replica.Durable).KeysOfType(Order);
-        TagIndexes.Of(_replica.Durable).Use(Order.HiddenSibling([]), now: 0, recentSumsMin: 0);
+        TagIndexes.Of(_replica.Durable).Use(Order.HiddenSibling([]), view: default, now: 0, DeviceSyncRules.Standard);
         Register("ann", count: 2);
         for (var i = 0; i < 1000; i++) Write(Key.Of("shops", i < 990 ? "north" : "south", $"k{i}").ToAtomic(), Put($"{{'n':{i}}}"));
 
