@@ -19,6 +19,9 @@ public interface ICluster
     /// <summary>What this node knows now. It asks no other node.</summary>
     ClusterState State { get; }
 
+    /// <summary>Which cluster this one continues, and whether a restore runs. Cheap enough for each request.</summary>
+    ClusterHistory History { get; }
+
     /// <summary>The region whose primaries decide for a bucket type.</summary>
     string HomeOf(string type);
 

@@ -77,6 +77,9 @@ public sealed class NodeCluster(ClusterDirectory directory, NodeStore store) : I
     }
 
     /// <inheritdoc/>
+    public ClusterHistory History => ClusterHistory.In(directory.Table);
+
+    /// <inheritdoc/>
     public string HomeOf(string type) => directory.View.HomeOf(type);
 
     /// <inheritdoc/>

@@ -51,6 +51,12 @@ internal static class ChangeDecision
             case MetadataProtocol.ExpectBackups expect:
                 var (name, value) = ExpectedBackup.Announce(table, expect.Now, expect.OverdueHours);
                 return Replace(table, name, value, self);
+            case MetadataProtocol.BeginRestore begin:
+                var begun = ClusterHistory.In(table).Begin(begin.Backup, begin.Family, begin.Era);
+                return Replace(table, begin.EntryName, begun.ToValue(), self);
+            case MetadataProtocol.EndRestore end:
+                var history = ClusterHistory.In(table);
+                return history.IsRestoring ? Replace(table, end.EntryName, history.End(end.IsComplete).ToValue(), self) : (null, null);
             default:
                 throw new UnreachableException($"No decision for command {command.GetType().Name}.");
         }

@@ -87,6 +87,20 @@ public static class MetadataProtocol
         public string EntryName => MetadataName.ExpectedBackup;
     }
 
+    /// <summary>See <see cref="ClusterHistory.Begin"/>.</summary>
+    public sealed record BeginRestore(string Backup, ulong? Family, ulong Era) : ICommand
+    {
+        /// <inheritdoc/>
+        public string EntryName => MetadataName.History;
+    }
+
+    /// <summary>See <see cref="ClusterHistory.End"/>.</summary>
+    public sealed record EndRestore(bool IsComplete) : ICommand
+    {
+        /// <inheritdoc/>
+        public string EntryName => MetadataName.History;
+    }
+
     /// <summary>Stores an entry, unless the metadata has changed since the sender read it. No reply.</summary>
     /// <param name="Entry">A vote, or a ring entry that follows from votes.</param>
     /// <param name="Digest">The digest of the table that the sender read.</param>

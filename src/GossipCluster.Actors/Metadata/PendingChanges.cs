@@ -81,8 +81,9 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
         return Settle();
     }
 
-    private static bool NeedsOtherNodes(MetadataEntry entry) =>
-        IsOfClients(entry) || entry.Name.StartsWith(MetadataName.OriginPrefix, StringComparison.Ordinal);
+    private static bool NeedsOtherNodes(MetadataEntry entry) => IsOfClients(entry)
+        || entry.Name == MetadataName.History
+        || entry.Name.StartsWith(MetadataName.OriginPrefix, StringComparison.Ordinal);
 
     private static bool IsOfClients(MetadataEntry entry) =>
         new[] { MetadataName.TypePrefix, MetadataName.BucketPrefix, MetadataName.TokenPrefix }.Any(prefix => entry.Name.StartsWith(prefix, StringComparison.Ordinal));

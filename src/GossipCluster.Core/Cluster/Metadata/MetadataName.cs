@@ -20,6 +20,9 @@ public static class MetadataName
     /// <summary>The <see cref="Metadata.ExpectedBackup"/>.</summary>
     public const string ExpectedBackup = "expected-backup";
 
+    /// <summary>The <see cref="ClusterHistory"/>.</summary>
+    public const string History = "history";
+
     /// <summary>The prefix of ring entries.</summary>
     public const string RingPrefix = "ring/";
 

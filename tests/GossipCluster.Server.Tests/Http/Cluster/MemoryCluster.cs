@@ -53,6 +53,8 @@ internal sealed class MemoryCluster : ICluster
 
     public ulong Id => 7;
 
+    public ClusterHistory History => ClusterHistory.In(Table);
+
     public ClusterState State
     {
         get
@@ -110,6 +112,9 @@ internal sealed class MemoryCluster : ICluster
             else if (command is MetadataProtocol.NoteLoad) (entry, error) = (null, null);
             else if (command is MetadataProtocol.NoteBackup note) (entry, error) = (EntryOf(note), null);
             else if (command is MetadataProtocol.ExpectBackups expect) (entry, error) = (EntryOf(expect), null);
+            else if (command is MetadataProtocol.BeginRestore begin)
+                (entry, error) = (EntryOf(History.Begin(begin.Backup, begin.Family, begin.Era)), null);
+            else if (command is MetadataProtocol.EndRestore end) (entry, error) = (EntryOf(History.End(end.IsComplete)), null);
             else if (command is MetadataProtocol.RemoveMember remove) _table.TryRemove(remove.Node, Self, out entry, out error);
             else if (command is MetadataProtocol.ReturnMember back) _table.TryReturn(back.Node, Self, out entry, out error);
             else _table.TrySetWeight(((MetadataProtocol.SetWeight)command).Node, ((MetadataProtocol.SetWeight)command).Weight, Self, out entry, out error);
@@ -132,6 +137,8 @@ internal sealed class MemoryCluster : ICluster
         return new NodeState(
             _table.MemberOf(name, ring), ring.Standing, !Away.Contains(name.Text), Facts(facts), name == Self ? "up" : null, false);
     }
+
+    private MetadataEntry EntryOf(ClusterHistory history) => _table.Next(MetadataName.History, Self, history.ToValue());
 
     private MetadataEntry EntryOf(MetadataProtocol.NoteBackup note) =>
         _table.Next(note.EntryName, Self, LastBackup.After(_table, note.Now, note.OverdueHours).ToValue());
