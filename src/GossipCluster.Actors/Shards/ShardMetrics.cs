@@ -28,6 +28,7 @@ internal sealed class ShardMetrics : IDisposable
         Gauge("replicas.log.entries", "{entry}", counts => counts.LogEntries, "Entries in all delta logs: changes that some primary may still lack.");
         Count("replicas.log.shed", "{entry}", counts => counts.LogShed, "Log entries that were dropped or shortened because of a limit. Peers that need them receive the whole key or the whole partition.");
         Gauge("replicas.requests", "{request}", counts => counts.Requests, "Client requests in progress.");
+        Count("replicas.woken", "{request}", counts => counts.Woken, "Waiting requests that were decided again after a change.");
         Count("replicas.refused", "{message}", counts => counts.RecordsRefused + counts.Malformed, "Messages and records from peers that were malformed or refused.");
         Count("replicas.overflowed", "{input}", counts => counts.Overflowed, "Inputs that were dropped because a replica was busy and its queue was full.");
         Gauge("indexes.entries", "{entry}", counts => counts.IndexEntries, "Entries in the indexes of all replicas.");

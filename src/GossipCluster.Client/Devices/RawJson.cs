@@ -7,6 +7,8 @@ namespace GossipCluster.Client.Devices;
 [JsonConverter(typeof(Converter))]
 internal readonly record struct RawJson(Range Place, ReadOnlyMemory<byte> Bytes)
 {
+    public bool IsAbsent => this == default;
+
     /// <summary>Takes the bytes from the text that was read.</summary>
     public RawJson In(ReadOnlyMemory<byte> text) => this with { Bytes = text[Place] };
 

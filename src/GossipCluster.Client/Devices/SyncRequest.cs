@@ -13,9 +13,10 @@ internal sealed partial record SyncRequest(
     int Version, string Device, Hex? Mark = null, long Revision = 0, long? Epoch = null,
     IReadOnlyList<SentChange>? Changes = null, IReadOnlyList<AskedRange>? Ranges = null, int Wait = 0)
 {
-    public const int CurrentVersion = 1;
+    public const int VersionMax = 2;
     public const int BytesMax = (1 << 20) + (256 << 10);
     public const int ChangesMax = 1000;
+    public const int FailuresMax = 100;
     public const int WaitSecondsMax = 60;
 
     // A request stays in memory while it waits.
@@ -40,6 +41,22 @@ internal sealed partial record SyncRequest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Extended { get; init; }
 
+    public Hex? Era { get; init; }
+
+    public Hex? Origin { get; init; }
+
+    /// <summary>The tags of documents that the device can produce by itself.</summary>
+    public IReadOnlyList<Hex>? Have { get; init; }
+
+    /// <summary>For the application, which does not pass it on.</summary>
+    public IReadOnlyList<SentFailure>? Failed { get; init; }
+
+    /// <summary>The selections, which only the application may add. A node of 0.5 refuses the member, and names it first.</summary>
+    /// <remarks>It is not nullable, so that a null in the JSON does not pass for the whole bucket.</remarks>
+    [JsonPropertyOrder(-1)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public RawJson Access { get; init; }
+
     /// <summary>Reads all but the operations, which stay slices of the body. <see cref="Wait"/> is 0 where it does not apply.</summary>
     public static bool TryParse(
         ReadOnlyMemory<byte> body, [NotNullWhen(true)] out SyncRequest? request, [NotNullWhen(false)] out SyncError? error)
@@ -50,20 +67,25 @@ internal sealed partial record SyncRequest(
         error = Read(body.Span, out var read);
         if (error is not null) return false;
 
-        var canWait = read is { Mark: not null, Changes: null or [] } && body.Length <= WaitingBytesMax;
         request = read! with
         {
             Changes = read.Changes?.Select(change => change with { Operations = change.Operations?.In(body) }).ToList(),
-            Wait = canWait ? read.Wait : 0,
+            Failed = read.Failed?.Select(failure => failure with { Operations = failure.Operations?.In(body) }).ToList(),
+            Access = read.Access.IsAbsent ? default : read.Access.In(body),
         };
+        var onlyAsks = request is { Mark: not null, Changes: null or [], Failed: null or [] };
+        if (!onlyAsks || request.WithoutAccess(body.Length) > WaitingBytesMax) request = request with { Wait = 0 };
         return true;
     }
+
+    /// <summary>The part of the request's length that counts for its limits. A device does not know how long its selections are.</summary>
+    public int WithoutAccess(int bytes) => Access.IsAbsent ? bytes : bytes - Access.Bytes.Length - SentAccess.FrameBytes;
 
     /// <summary>Refusals can make a request too long. Its last changes are then left out, and the device sends them again.</summary>
     public string ToJson()
     {
         var json = JsonSerializer.Serialize(this, Form.SyncRequest);
-        if (Changes is not { Count: > 1 } || Encoding.UTF8.GetByteCount(json) <= BytesMax) return json;
+        if (Changes is not { Count: > 1 } || WithoutAccess(Encoding.UTF8.GetByteCount(json)) <= BytesMax) return json;
 
         var shorter = this with { Changes = [.. Changes.Take(Changes.Count / 2)] };
         return shorter.ToJson();
@@ -76,8 +98,8 @@ internal sealed partial record SyncRequest(
         try
         {
             // Another version may have other members.
-            if (JsonSerializer.Deserialize(body, Form.Versioned) is { Version: not CurrentVersion } other)
-                return new SyncError(SyncError.UnsupportedVersion, $"This server knows version {CurrentVersion}, but not {other.Version}.");
+            if (JsonSerializer.Deserialize(body, Form.Versioned) is { Version: < 1 or > VersionMax } other)
+                return new SyncError(SyncError.UnsupportedVersion, $"This server knows versions 1 to {VersionMax}, not {other.Version}.");
 
             request = JsonSerializer.Deserialize(body, Form.SyncRequest);
             return ComplaintAbout(request) is { } complaint ? SyncError.BadSync(complaint) : null;
@@ -99,8 +121,16 @@ internal sealed partial record SyncRequest(
             "Each change must have either operations or refuse.",
         { Ranges: { } ranges } when ranges.Any(range => (range?.Sum is null) == (range?.Tags is null)) =>
             "Each range must have either sum or tags.",
+        { Version: 1 } when !request.FitsVersion1() => "The request has members of version 2, but names version 1.",
+        { Changes: { } changes } when changes.Any(change => (change.Repeats?.Run is null) != (change.Repeats?.Number is null)) =>
+            "repeats must have both run and number, or neither.",
+        { Failed: { } failed } when failed.Count > FailuresMax || failed.Any(failure => failure is null) =>
+            $"failed must list at most {FailuresMax} objects.",
         _ => null,
     };
+
+    private bool FitsVersion1() =>
+        this is { Era: null, Origin: null, Have: null, Failed: null } && (Changes ?? []).All(change => change.FitsVersion1());
 
     [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
     private sealed record Versioned(int Version);
@@ -110,10 +140,6 @@ internal sealed partial record SyncRequest(
     [JsonSerializable(typeof(Versioned))]
     private sealed partial class Json : JsonSerializerContext;
 }
-
-/// <summary>One change of an upload.</summary>
-internal sealed record SentChange(
-    Hex Run, long Start, long Number, RawJson? Operations = null, SyncError? Refuse = null, IReadOnlyList<int>? Needs = null);
 
 /// <summary>What a device has in one range.</summary>
 internal sealed record AskedRange(string Prefix, Hex? Sum = null, IReadOnlyList<Hex>? Tags = null);

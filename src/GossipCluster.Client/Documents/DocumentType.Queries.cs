@@ -61,6 +61,8 @@ public sealed partial class DocumentType
 
     internal ClassScope ScopeOf<T>() => new(typeof(T), _json);
 
+    internal QueryExpressions ExpressionsOf(Type type) => new(type, _json);
+
     private static WatchOptions? WithKeyPrefix<T>(string? key, WatchOptions? options) =>
         key is null && options?.Prefix is null && KeyPrefixAttribute.Of(typeof(T)) is { } prefix
             ? (options ?? new WatchOptions()) with { Prefix = prefix }

@@ -12,6 +12,9 @@ internal sealed class ClassScope(Type type, DocumentJson json)
     /// <summary>Empty if the class has none.</summary>
     public string KeyPrefix => _prefix ?? string.Empty;
 
+    /// <summary>False if nothing tells the documents of the class from others.</summary>
+    public bool IsMarked => _prefix is not null || _discriminator is { MayBeMissing: false };
+
     private bool IsKnownByKey => !type.IsAbstract && type.IsDefined(typeof(KeyPrefixAttribute), inherit: false);
 
     private Discriminator? Selector =>
@@ -34,7 +37,7 @@ internal sealed class ClassScope(Type type, DocumentJson json)
     /// <summary>If nothing marks the class, a document of another one would be read as an object with only default values.</summary>
     public void RequirePlausible(JsonElement document, string place)
     {
-        if (_prefix is not null || _discriminator is { MayBeMissing: false }) return;
+        if (IsMarked) return;
 
         var stored = json.ClassOf(type);
         var names = document.EnumerateObject().Select(member => member.Name).Where(IsTelling);

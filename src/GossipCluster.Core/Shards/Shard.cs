@@ -203,6 +203,7 @@ internal sealed class Shard
     /// <summary>Returns sums for metrics.</summary>
     public ShardCounts Count() => Parts.Divergence.Count() with
     {
+        Woken = Parts.Decisions.WokenCount,
         Requests = _shard.RequestCount,
         Malformed = Malformed + Parts.Reads.Malformed + Parts.Requests.Malformed,
         Evicted = Parts.Reclaiming.Evicted,

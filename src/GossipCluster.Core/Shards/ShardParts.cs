@@ -50,13 +50,13 @@ internal sealed class ShardParts
         var indexes = Add(new IndexBuilder(shard, Replicas, Work));
         var buckets = new BucketDrafter(shard, Room, indexes);
         var consensusParts = new ConsensusParts(shard, deciding, Running, ballots, voting, Syncs, regionWaits, Room, buckets);
-        var decisions = Add(new Decisions(consensusParts, Replicas));
+        Decisions = Add(new Decisions(consensusParts, Replicas));
         var barriers = Add(new ReadBarriers(shard, latency));
         var comparisons = Add(new KeyComparisons(shard, Room));
         var pulls = Add(new ContextPulls(shard, Room));
         var holds = Add(new KeyHolds(shard, Replicas, Running));
         Admission[] admissions =
-            [holds, Add(new KeyTurns(shard)), decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
+            [holds, Add(new KeyTurns(shard)), Decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
         Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));
@@ -156,4 +156,6 @@ internal sealed class ShardParts
     public Exports Exports { get; }
 
     public Divergence Divergence { get; }
+
+    public Decisions Decisions { get; }
 }

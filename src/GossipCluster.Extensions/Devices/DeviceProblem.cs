@@ -21,6 +21,8 @@ internal sealed record DeviceProblem(int Status, string Title, string Detail, in
     public static readonly DeviceProblem OnlyBasicSteps =
         new(400, "bad-sync", "A rule of this endpoint knows only basic steps. Its developer can pass OfflineStepSet.Extended to Refusing.");
 
+    public static readonly DeviceProblem OwnAccess = new(400, "bad-sync", "A device cannot send the member access.");
+
     public static readonly DeviceProblem NotJson =
         new(415, "content-type-not-supported", "The body must be application/json, and not compressed.");
 

@@ -1,9 +1,10 @@
+using System.Linq.Expressions;
 using GossipCluster.Client.Devices;
 using GossipCluster.Extensions.Devices;
 
 namespace GossipCluster.Extensions;
 
-/// <summary>What a device may do with a bucket.</summary>
+/// <summary>What a device may do with a bucket. It is immutable.</summary>
 public sealed class OfflineAccess
 {
     // A mark keeps no more than this.
@@ -34,6 +35,29 @@ public sealed class OfflineAccess
 
     internal bool NeedsBasicSteps { get; private init; }
 
+    internal Selections Selections { get; private init; } = Selections.Whole;
+
+    /// <summary>Limits the device to the documents of one class that meet a condition. A second call adds another condition.</summary>
+    /// <param name="condition"><inheritdoc cref="OfflineSelection.Of{T}(Expression{Func{T, bool}})" path="/param"/></param>
+    /// <exception cref="InvalidOperationException">An earlier call has selected something else. Use <see cref="Only"/>.</exception>
+    public OfflineAccess Where<T>(Expression<Func<T, bool>> condition)
+    {
+        ArgumentNullException.ThrowIfNull(condition);
+        return With(Selections.Where(condition));
+    }
+
+    /// <summary>Limits the device to the documents that are in any of up to 16 selections. With an empty list, it gets none.</summary>
+    /// <exception cref="InvalidOperationException">An earlier call has selected documents.</exception>
+    public OfflineAccess Only(params IEnumerable<OfflineSelection> selections) => With(Selections.Only(selections));
+
+    /// <summary>Names the documents that the device may write, in place of those that it gets. This needs no index.</summary>
+    /// <remarks>It gives no right to <see cref="Read"/> or <see cref="None"/>.</remarks>
+    /// <exception cref="InvalidOperationException">It was called before.</exception>
+    public OfflineAccess Writing(params IEnumerable<OfflineSelection> selections) => With(Selections.Writing(selections));
+
+    /// <summary>Allows edits after which the device can no longer write the document, such as giving a job to a colleague.</summary>
+    public OfflineAccess HandingOver() => With(Selections with { MayHandOver = true });
+
     /// <summary>Returns this access with one more rule, which knows only the <see cref="OfflineStepSet.Basic"/> steps.</summary>
     /// <param name="rule">
     /// Returns null to accept a change, or a reason, which the device gets with the error <c>forbidden</c>. It can see a change several
@@ -60,6 +84,7 @@ public sealed class OfflineAccess
         return new OfflineAccess(CanRead, _canWrite, [.. _rules, rule])
         {
             NeedsBasicSteps = NeedsBasicSteps || (_canWrite && steps != OfflineStepSet.Extended),
+            Selections = Selections,
         };
     }
 
@@ -87,6 +112,9 @@ public sealed class OfflineAccess
 
         return request with { Changes = changes };
     }
+
+    private OfflineAccess With(Selections selections) =>
+        new(CanRead, _canWrite, _rules) { NeedsBasicSteps = NeedsBasicSteps, Selections = selections };
 
     private async ValueTask<SyncError?> RefusalOfAsync(SyncRequest request, RawJson operations)
     {

@@ -29,6 +29,8 @@ internal sealed partial class OfflineEndpoint
     private readonly Func<OfflineRequest, ValueTask<OfflineAccess>> _authorize;
     private readonly OfflineEndpointOptions _options;
     private readonly IGossipCluster _store;
+    private readonly DocumentType _documents;
+    private readonly FailureReports? _reports;
     private readonly TimeProvider _clock;
     private readonly UserLimits _limits;
     private readonly ILogger _log;
@@ -48,6 +50,10 @@ internal sealed partial class OfflineEndpoint
         _limits = new UserLimits(options, _clock);
         _log = services.GetRequiredService<ILogger<OfflineEndpoint>>();
         _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        _reports = options.OnFailedChange is { } handler ? new FailureReports(handler, _clock, _log) : null;
+
+        var documents = new DocumentType(_store, bucketType);
+        _documents = options.Documents?.Invoke(documents) ?? documents;
     }
 
     public async Task ServeAsync(HttpContext http)
@@ -99,35 +105,61 @@ internal sealed partial class OfflineEndpoint
         if (!http.Request.HasJsonContentType() || http.Request.Headers.ContentEncoding.Count > 0) return DeviceProblem.NotJson;
         if (http.Request.ContentLength > SyncRequest.BytesMax) return DeviceProblem.TooLarge;
 
-        var access = await _authorize(new OfflineRequest { Http = http, UserName = user, Bucket = bucket });
+        var sender = new OfflineRequest { Http = http, UserName = user, Bucket = bucket };
+        var access = await _authorize(sender);
         if (access is not { CanRead: true }) return DeviceProblem.NotAllowed;
 
         var body = new ArrayBufferWriter<byte>();
         if (await ReadRequestAsync(http, bucket, place, body) is { } unread) return unread;
         if (Reserve(bucket, place, CopiesWhenComplete * body.WrittenCount) is { } noRoom) return noRoom;
         if (!SyncRequest.TryParse(body.WrittenMemory, out var request, out var bad)) return new DeviceProblem(400, bad.Error, bad.Message);
+        if (!request.Access.IsAbsent) return DeviceProblem.OwnAccess;
         if (request.Extended && access.NeedsBasicSteps) return DeviceProblem.OnlyBasicSteps;
 
         // A device that cannot wait here waits by itself, instead of asking every second.
         if (request.Wait > 0 && _limits.BeginWait(place) is { } tooMany) return tooMany with { RetrySeconds = request.Wait };
 
-        var allowed = await access.ApplyToAsync(request, http.RequestAborted);
+        return await ForwardAsync(sender, access, request, place);
+    }
+
+    private async Task<DeviceProblem?> ForwardAsync(
+        OfflineRequest sender, OfflineAccess access, SyncRequest request, UserLimits.Place place)
+    {
+        if (Translate(access.Selections, sender) is not { } selections) return DeviceProblem.Unavailable;
+
+        var http = sender.Http;
+        var allowed = await access.ApplyToAsync(request with { Access = selections.Json, Failed = null }, http.RequestAborted);
         var sync = new DeviceSync
         {
             BucketType = _bucketType,
-            Bucket = bucket,
-            User = user,
+            Bucket = sender.Bucket,
+            User = sender.UserName,
             Json = allowed.ToJson(),
             Wait = TimeSpan.FromSeconds(request.Wait),
             DevicesMax = _options.DevicesMax,
         };
         List<byte[]> reply = [];
-        if (await AskClusterAsync(sync, place, reply) is { } failed) return failed;
+        if (await AskClusterAsync(sync, selections, place, reply) is { } failed) return failed;
+        if (_reports is not null) await _reports.DeliverAsync(sender, request, reply);
 
         http.Response.ContentType = "application/json";
         http.Response.ContentLength = reply.Sum(part => part.Length);
         foreach (var part in reply) await http.Response.Body.WriteAsync(part, http.RequestAborted);
         return null;
+    }
+
+    /// <summary>Null if that fails. An empty selection would delete the copy, and an error page could show the condition.</summary>
+    private TranslatedSelections? Translate(Selections selections, OfflineRequest sender)
+    {
+        try
+        {
+            return new TranslatedSelections(selections, _documents);
+        }
+        catch (Exception invalid) when (invalid is not OutOfMemoryException)
+        {
+            Warn(sender.Bucket, $"The selection for the user '{sender.UserName}' is invalid. {invalid.Message}");
+            return null;
+        }
     }
 
     /// <summary>Takes memory only for the bytes that arrive, whatever length is announced.</summary>
@@ -156,13 +188,19 @@ internal sealed partial class OfflineEndpoint
     }
 
     /// <summary>Reads the whole reply, so that a slow device holds nothing on a node.</summary>
-    private async Task<DeviceProblem?> AskClusterAsync(DeviceSync sync, UserLimits.Place place, List<byte[]> reply)
+    private async Task<DeviceProblem?> AskClusterAsync(
+        DeviceSync sync, TranslatedSelections selections, UserLimits.Place place, List<byte[]> reply)
     {
         try
         {
             // A node cannot cancel a request. So the request counts against its user even after the device has hung up.
             using var response = await _store.SyncDeviceAsync(sync, sync.Wait > TimeSpan.Zero ? _stopping : CancellationToken.None);
             return await ReadReplyAsync(response.Content, sync.Bucket, place, reply);
+        }
+        catch (GossipClusterException failed) when (selections.Explain(failed, _bucketType) is { } cause)
+        {
+            Warn(sync.Bucket, cause);
+            return DeviceProblem.Unavailable;
         }
         catch (GossipClusterException failed) when (IsForDevice(failed))
         {

@@ -18,6 +18,17 @@ public sealed class OfflineEndpointOptions
     /// <value>Default: the application's service.</value>
     public IGossipCluster? Store { get; init; }
 
+    /// <summary>Says how the classes of selections are stored, as in <c>documents => documents.With(ShopJson.Default)</c>.</summary>
+    /// <value>Default: as a <see cref="DocumentType"/> stores them.</value>
+    public Func<DocumentType, DocumentType>? Documents { get; init; }
+
+    /// <summary>Gets each change of a device that was refused or is uncertain. It can get the same one several times.</summary>
+    /// <value>
+    /// The device waits for it, and the token ends all calls of a request after 10 s. If it throws, the device syncs on, and reports the
+    /// change again later. Default: devices report nothing.
+    /// </value>
+    public Func<OfflineFailure, CancellationToken, Task>? OnFailedChange { get; init; }
+
     /// <summary>The rate of one user, who can save up for ten seconds. Each 16 KiB in either direction counts as a request.</summary>
     /// <value>At least 1. Default: 100, enough for a busy shop whose tills share a user.</value>
     public int RequestsPerSecond { get; init; } = 100;

@@ -47,6 +47,9 @@ public sealed record ShardCounts
     /// <summary>Client requests in progress.</summary>
     public long Requests { get; init; }
 
+    /// <summary>How often a change has made a waiting request decide again, since the start.</summary>
+    public long Woken { get; init; }
+
     /// <summary>Records from peers that were malformed or refused, since the start.</summary>
     public long RecordsRefused { get; init; }
 

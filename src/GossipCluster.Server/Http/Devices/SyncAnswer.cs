@@ -7,7 +7,7 @@ using GossipCluster.Node.Http.Messages;
 namespace GossipCluster.Node.Http.Devices;
 
 /// <summary>Writes the reply to a device. The messages of its errors with status 409 reach the device too.</summary>
-internal static class SyncAnswer
+internal sealed class SyncAnswer(int version)
 {
     public static Refusal? RefusalOf(DeviceStatus status) => status switch
     {
@@ -21,20 +21,36 @@ internal static class SyncAnswer
         DeviceStatus.TooManyDevicesOfUser => new(
             409, "too-many-devices", "This user has too many devices in the bucket. An operator can forget old ones."),
         DeviceStatus.NoMemory => Refusal.Again("memory-short", "The node that decides for this bucket has no memory for its hashes."),
+        DeviceStatus.NoIndex => Refusal.Again("index-building", "The index for the selection is still being built."),
         _ => throw new UnreachableException($"No answer for {status}."),
     };
 
-    public static Answer Of(DeviceReply reply)
+    /// <summary>Where a device can fall back, it gets the same title as from a node of 0.5, and so has only one case.</summary>
+    public static Refusal DuringUpgrade(SyncDevice sync) => sync switch
+    {
+        _ when sync.Access != DeviceAccess.Whole => new(409, "older-nodes", SentAccess.NeedsUpgrade),
+        { Version: > 1 } => new(400, SyncError.UnsupportedVersion, "The server takes only version 1 until its upgrade is done."),
+        _ => new(400, "bad-sync", "The server takes only basic steps until its upgrade is done."),
+    };
+
+    public Answer Of(DeviceReply reply)
     {
         var json = new JsonBuffer().Raw((byte)'{');
-        json.Name("version"u8).Number(SyncRequest.CurrentVersion);
+        json.Name("version"u8).Number(version);
         WriteHex(json.Name("mark"u8), reply.Mark);
         json.Name("revision"u8).Number(reply.Revision);
         json.Name("epoch"u8).Number(reply.Epoch);
+        if (version > 1)
+        {
+            WriteHex(json.Name("era"u8), reply.Era);
+            WriteHex(json.Name("origin"u8), reply.Origin);
+        }
+
         if (reply.Outcomes is { } outcomes)
         {
             json.Name("outcomes"u8).Raw((byte)'{').Name("forgotten"u8).Number(outcomes.Forgotten);
             WriteAll(json, "runs"u8, outcomes.Runs, WriteRun);
+            if (version > 1) WriteAll(json, "recent"u8, reply.Recent, WriteHex);
             json.Raw((byte)'}');
         }
 
@@ -42,11 +58,12 @@ internal static class SyncAnswer
         return Answer.Json(json.Raw((byte)'}'));
     }
 
-    private static void WriteRun(JsonBuffer json, DeviceRun run)
+    private void WriteRun(JsonBuffer json, DeviceRun run)
     {
         WriteHex(json.Raw((byte)'{').Name("run"u8), run.Id);
         json.Name("start"u8).Number(run.Start);
         json.Name("last"u8).Number(run.Last);
+        if (version > 1 && run.Head != 0) WriteHex(json.Name("head"u8), run.Head);
         json.Name("uncertain"u8).Number(run.Uncertain);
         WriteAll(json, "refused"u8, run.Refused, WriteRefused);
         json.Raw((byte)'}');
@@ -61,19 +78,21 @@ internal static class SyncAnswer
         json.Raw((byte)'}');
     }
 
-    private static void WriteRange(JsonBuffer json, RangeAnswer range)
+    private void WriteRange(JsonBuffer json, RangeAnswer range)
     {
         json.Raw((byte)'{').Name("prefix"u8).String(range.Range.ToString());
         WriteAll(json, "sums"u8, range.Sums ?? [], WriteHex);
         WriteAll(json, "documents"u8, range.Documents, WriteDocument);
+        WriteAll(json, "kept"u8, range.Kept, (list, position) => list.Number(position));
         WriteAll(json, "gone"u8, range.Gone, WriteHex);
         json.Raw((byte)'}');
     }
 
-    private static void WriteDocument(JsonBuffer json, TaggedDocument document)
+    private void WriteDocument(JsonBuffer json, TaggedDocument document)
     {
         json.Raw((byte)'{').Name("key"u8).ShortestString(Encoding.UTF8.GetBytes(document.Name));
         WriteHex(json.Name("tag"u8), document.Tag);
+        if (version > 1) json.Name("identity"u8).String(new ShortHex(document.Identity).ToString());
         if (document.IsTooLarge) json.Name("too_large"u8).Boolean(true);
         else json.Name("value"u8).Raw(document.Json.Span);
         json.Raw((byte)'}');

@@ -1,4 +1,4 @@
-using GossipCluster.Client.Devices;
+using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
@@ -11,7 +11,7 @@ namespace GossipCluster.Node.Http.Devices;
 
 /// <summary>Serves the requests of devices, which an application has checked and passes on.</summary>
 internal sealed class SyncEndpoints(
-    StoreGateway gateway, ClientLimits limits, AddressConnections connections, IHostApplicationLifetime process)
+    StoreGateway gateway, ICluster cluster, ClientLimits limits, AddressConnections connections, IHostApplicationLifetime process)
 {
     private const string Example = """{"version":1,"device":"till-1","ranges":[{"prefix":"","sum":"0000000000000000"}]}""";
 
@@ -20,8 +20,8 @@ internal sealed class SyncEndpoints(
         Sentence = "Too many devices wait on this node. They may use half of connections-per-address-max, and half of all connections.",
     };
 
-    // A node of 0.5 answers with the same title, so a device has only one case.
-    private static readonly Refusal OnlyBasicSteps = new(400, "bad-sync", "The server takes only basic steps until its upgrade is done.");
+    private static readonly Refusal Restoring =
+        Refusal.Unavailable("A backup is being restored into this cluster. Devices can sync when that has ended.");
 
     // Each waiting request holds a connection, and all may come from one application.
     private readonly long _waitingMax = Math.Min(connections.CountMax, gateway.Options.ConnectionsPerAddressMax) / 2;
@@ -52,15 +52,19 @@ internal sealed class SyncEndpoints(
         if (SharedBucket.Resolve(gateway, http, out var bucket) is { } badBucket) return badBucket;
         if (!http.Request.HasJsonContentType()) return Refusal.NotJson;
 
+        var history = cluster.History;
+        if (history.IsRestoring) return Restoring;
+
         WriteCommand command;
         using (var place = limits.TryEnter(http, RequestKind.Device))
         {
             if (place is null) return ClientLimits.TooMany;
 
-            using var body = await gateway.Bodies.ReadAsync(http, SyncRequest.BytesMax);
+            using var body = await gateway.Bodies.ReadAsync(http, SyncParser.BodyBytesMax);
             if (!new SyncParser(gateway, bucket, body).TryParse(http.Request.Query, out var sync, out var bad)) return bad;
             if (!sync.OnlyReads && gateway.Bodies.RefuseGrowth(sync) is { } noMemory) return noMemory;
 
+            sync = sync with { History = new History(history.Family, history.Era) };
             command = bucket.CommandOf(http, sync, gateway.Options.TimeoutDefault + sync.WaitTime);
             if (sync.WaitTime == TimeSpan.Zero) return await RunAsync(http, command, CancellationToken.None);
         }
@@ -90,13 +94,15 @@ internal sealed class SyncEndpoints(
 
     private async Task<Refusal?> RunAsync(HttpContext http, WriteCommand command, CancellationToken cancel)
     {
+        var sync = (SyncDevice)command.Operation;
         var reply = await gateway.Store.WriteAsync(command).AsTask().WaitAsync(cancel);
-        if (reply is WriteReply.Refused { Error.Problem: OperationProblem.OlderNodes }) return OnlyBasicSteps;
+        if (reply is WriteReply.Refused { Error.Problem: OperationProblem.OlderNodes }) return SyncAnswer.DuringUpgrade(sync);
+        if (reply is not WriteReply.Written { Result: DeviceReply result }) return Refusal.Of(reply, command);
 
-        return reply is WriteReply.Written { Result: DeviceReply result } ? await SendAsync(http, result) : Refusal.Of(reply, command);
+        return await SendAsync(http, result, sync.Version);
     }
 
-    private async Task<Refusal?> SendAsync(HttpContext http, DeviceReply reply)
+    private async Task<Refusal?> SendAsync(HttpContext http, DeviceReply reply, int version)
     {
         var bytes = reply.Size;
         var isLarge = bytes > ReplyMemory.SmallBytes;
@@ -110,7 +116,7 @@ internal sealed class SyncEndpoints(
         using var reserved = isLarge ? await ReplyMemory.OfProcess.ReserveAsync(http, bytes, gateway.Options.TimeoutDefault) : null;
         if (isLarge && reserved is null) return ReplyMemory.Busy;
 
-        await SyncAnswer.Of(reply).ExecuteAsync(http);
+        await new SyncAnswer(version).Of(reply).ExecuteAsync(http);
         return null;
     }
 }

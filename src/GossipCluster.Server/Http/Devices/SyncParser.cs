@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using GossipCluster.Client.Devices;
@@ -11,6 +12,8 @@ namespace GossipCluster.Node.Http.Devices;
 /// <summary>Turns the request of a device into an operation. A malformed change becomes a refusal, so later ones are not blocked.</summary>
 internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, RequestBody body)
 {
+    public const int BodyBytesMax = SyncRequest.BytesMax + SentAccess.FrameBytes + SentAccess.BytesMax;
+
     private readonly AtomicBatchParser _operations = new(gateway, bucket.Type, bucket.Name, returnsBodies: false, body);
     private readonly List<DeviceChange> _changes = [];
     private readonly List<RangeQuestion> _ranges = [];
@@ -30,6 +33,22 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         return int.TryParse(text, CultureInfo.InvariantCulture, out var count) ? count : 0;
     }
 
+    private static DeviceChange ChangeOf(SentChange sent, List<BatchStep> steps, ChangeRefusal? refusal) =>
+        new(sent.Run.Value, sent.Start, sent.Number, steps)
+        {
+            Refusal = refusal,
+            Needs = sent.Needs ?? [],
+            Id = sent.Id?.Value ?? 0,
+            After = sent.After?.Value ?? 0,
+            Repeats = sent.Repeats is { } first ? new RepeatedChange(first.Id.Value, first.Run?.Value ?? 0, first.Number ?? 0) : null,
+            Identities = IdentitiesOf(sent.Identities),
+            Creates = IdentitiesOf(sent.Creates),
+        };
+
+    private static ReadOnlyDictionary<string, uint> IdentitiesOf(IReadOnlyDictionary<string, ShortHex>? sent) => sent is null
+        ? ReadOnlyDictionary<string, uint>.Empty
+        : sent.ToDictionary(entry => entry.Key, entry => entry.Value.Value, StringComparer.Ordinal).AsReadOnly();
+
     private Refusal? Parse(IQueryCollection query, out SyncDevice? sync)
     {
         sync = null;
@@ -40,11 +59,19 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             return Refusal.BadParameter($"devices_max query parameter must be 1 to {DeviceLimits.DevicesMax}");
 
         if (!SyncRequest.TryParse(body.Bytes, out var request, out var error)) return new Refusal(400, error.Error, error.Message);
+        if (request.WithoutAccess(body.Bytes.Length) > SyncRequest.BytesMax) return Refusal.BodyTooLarge(SyncRequest.BytesMax);
+        if (request.Failed is not null) return BadSync("failed is for the application, which must not pass it on.");
+        if (AccessParser.Parse(request.Access, bucket.Type.Properties.Indexes, out var access) is { } badAccess) return badAccess;
         if (AddRanges(request.Ranges ?? []) is { } badRange) return badRange;
         if (AddChanges(request.Changes ?? [], request.Extended) is { } noMemory) return noMemory;
 
         sync = new SyncDevice(new DeviceName(user, request.Device), _changes, _ranges)
         {
+            Version = request.Version,
+            Access = access,
+            Era = request.Era?.Value ?? 0,
+            Origin = request.Origin?.Value ?? 0,
+            Have = request.Have?.Select(tag => tag.Value).ToList() ?? [],
             Mark = request.Mark?.Value,
             Revision = request.Revision,
             Epoch = request.Epoch,
@@ -87,7 +114,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
                 steps.Clear();
             }
 
-            _changes.Add(new DeviceChange(sent.Run.Value, sent.Start, sent.Number, steps) { Refusal = refusal, Needs = sent.Needs ?? [] });
+            _changes.Add(ChangeOf(sent, steps, refusal));
         }
 
         return null;

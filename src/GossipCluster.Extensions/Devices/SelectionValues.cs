@@ -1,0 +1,81 @@
+using System.Collections;
+using System.Diagnostics.CodeAnalysis;
+using System.Linq.Expressions;
+using GossipCluster.Client.Queries;
+
+namespace GossipCluster.Extensions.Devices;
+
+/// <summary>Replaces the variables of a condition with their values, and refuses those that are null or empty.</summary>
+/// <remarks>For a user without the claim, <c>job.Assignee == claim</c> would otherwise select all unassigned jobs.</remarks>
+internal sealed class SelectionValues : ExpressionVisitor
+{
+    private static readonly SelectionValues Instance = new();
+
+    public static LambdaExpression ReadIn(LambdaExpression predicate) => (LambdaExpression)Instance.Visit(predicate);
+
+    [return: NotNullIfNotNull(nameof(node))]
+    public override Expression? Visit(Expression? node)
+    {
+        if (node is null || IsLiteral(node)) return node;
+        if (node is LambdaExpression || node.Type.IsByRefLike || !CapturedValues.IsValue(node)) return base.Visit(node);
+
+        var value = CapturedValues.Of(node);
+        var hasBlank = value is IEnumerable and not string && CapturedValues.ElementsOf(value, node).Exists(IsBlank);
+        if (!IsBlank(value) && !hasBlank) return Expression.Constant(value, node.Type);
+
+        throw new NotSupportedException(
+            $"'{NameOf(node)}' {(hasBlank ? "has an element that is" : "is")} null or empty, and would select documents that belong to "
+            + "nobody. Return OfflineAccess.None for a user without that value. To select those documents, compare with a literal.");
+    }
+
+    /// <summary>In <c>team != null &amp;&amp; job.Team == team</c>, the right side is not read without a team.</summary>
+    protected override Expression VisitBinary(BinaryExpression node)
+    {
+        if (node.NodeType is not (ExpressionType.AndAlso or ExpressionType.OrElse)) return base.VisitBinary(node);
+
+        var left = Visit(node.Left);
+        if (Decides(left)) return left;
+
+        var right = Visit(node.Right);
+        return Decides(right) ? right : node.Update(left, conversion: null, right);
+
+        bool Decides(Expression side) =>
+            side is ConstantExpression { Value: bool holds } && holds == (node.NodeType == ExpressionType.OrElse);
+    }
+
+    protected override Expression VisitConditional(ConditionalExpression node)
+    {
+        var test = Visit(node.Test);
+        if (test is ConstantExpression { Value: bool holds }) return Visit(holds ? node.IfTrue : node.IfFalse);
+        return node.Update(test, Visit(node.IfTrue), Visit(node.IfFalse));
+    }
+
+    /// <summary>In <c>teams.Any(team => team.Name == job.Team)</c>, each name is a variable too.</summary>
+    protected override Expression VisitMethodCall(MethodCallExpression node)
+    {
+        var call = (MethodCallExpression)base.VisitMethodCall(node);
+        if (call.Arguments is [.., LambdaExpression predicate] && (call.Object ?? call.Arguments[0]) is ConstantExpression list)
+        {
+            foreach (var element in CapturedValues.ElementsOf(list.Value, node)) Visit(CapturedValues.Apply(predicate, element));
+        }
+
+        return call;
+    }
+
+    private static bool IsBlank(object? value) => value is null or "" || Guid.Empty.Equals(value);
+
+    private static bool IsLiteral(Expression node) => node switch
+    {
+        UnaryExpression { NodeType: ExpressionType.Convert } cast => IsLiteral(cast.Operand),
+        MemberExpression { Expression: null, Member.Name: nameof(string.Empty) } => true,
+        _ => node is ConstantExpression,
+    };
+
+    private static string NameOf(Expression node) => node switch
+    {
+        UnaryExpression cast => NameOf(cast.Operand),
+        MemberExpression access => access.Member.Name,
+        MethodCallExpression call => $"{call.Method.Name}(...)",
+        _ => node.ToString(),
+    };
+}
