@@ -13,6 +13,8 @@ public interface IExports
     /// </summary>
     /// <param name="replica">The replica.</param>
     /// <param name="known">The hash tree's leaves of an earlier backup, to get only keys that may have changed since; empty for all keys.</param>
+    /// <param name="withDevices">True to get the records about devices too, after the keys.</param>
     /// <param name="cancel">Ends the export.</param>
-    IAsyncEnumerable<ExportPart?> ExportAsync(ReplicaAddress replica, ImmutableArray<UInt128> known, CancellationToken cancel);
+    IAsyncEnumerable<ExportPart?> ExportAsync(
+        ReplicaAddress replica, ImmutableArray<UInt128> known, bool withDevices, CancellationToken cancel);
 }

@@ -142,7 +142,7 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     public OperationError? Refuse(Operation operation) => Properties.Retired
         && operation.WithoutConditions()
             is not (null or Operation.Delete or { IsRead: true }
-                or ForgetDevice)
+                or ForgetDevice or RestoreDevices)
         ? new OperationError(OperationProblem.Retired, $"The bucket type '{Name}' is retired: its keys can be read and deleted. To write to it again, set its property \"retired\" to false.", DataType)
         : null;
 }

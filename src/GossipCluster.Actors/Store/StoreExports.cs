@@ -11,7 +11,8 @@ namespace GossipCluster.Actors.Store;
 /// <summary>Fetches copies of replicas from the shards, for backups.</summary>
 internal sealed class StoreExports(RunningShards shards) : IExports
 {
-    public async IAsyncEnumerable<ExportPart?> ExportAsync(ReplicaAddress replica, ImmutableArray<UInt128> known, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<ExportPart?> ExportAsync(
+        ReplicaAddress replica, ImmutableArray<UInt128> known, bool withDevices, [EnumeratorCancellation] CancellationToken cancel)
     {
         var state = shards.Current;
         if (!state.TakesRequests)
@@ -20,7 +21,7 @@ internal sealed class StoreExports(RunningShards shards) : IExports
             yield break;
         }
 
-        var asked = AskAsync((shard, reply) => shard.Exports.Begin(reply, replica, known));
+        var asked = AskAsync((shard, reply) => shard.Exports.Begin(reply, replica, known, withDevices));
         try
         {
             while (true)

@@ -11,6 +11,9 @@ internal sealed class BackupBase(BackupFolder folder, BackupCatalog catalog, Act
     // A nightly backup that starts a little earlier than a week ago must not put the full one off by a day.
     private static readonly TimeSpan ScheduleSlack = TimeSpan.FromMinutes(30);
 
+    /// <summary>The <see cref="BackupHead.Family"/> of the new backup.</summary>
+    public string? Family { get; set; }
+
     /// <summary>A forgotten or mixed-up key must not lead to backups that anybody can read, or that the operator cannot.</summary>
     /// <exception cref="CommandException">The last backup is encrypted with a key that the command does not have.</exception>
     public void RequireKey(bool isFull)
@@ -37,7 +40,13 @@ internal sealed class BackupBase(BackupFolder folder, BackupCatalog catalog, Act
             if (BackupNames.TimeOf(id) - BackupNames.TimeOf(chain[^1].Id) + ScheduleSlack >= fullAfter) return [];
             if (chain[0].Cluster != cluster) return None("The last backup is of another cluster.");
             if (chain.Any(backup => backup.Key?.Id != folder.Key?.Id)) return None("The encryption key is new.");
-            return await folder.VerifyAsync(chain, cancel) is [var wrong, ..] ? None(wrong) : chain;
+            if (await folder.VerifyAsync(chain, cancel) is [var wrong, ..]) return None(wrong);
+
+            // Marks and identities that have not changed since would be in no file.
+            var lacksDevices = Family is not null
+                && chain.Any(backup => backup.Files.Count > 0)
+                && await BackupReader.FamilyOfAsync(folder, chain, cancel) != Family;
+            return lacksDevices ? None("The earlier backups lack what devices need after a restore.") : chain;
         }
         catch (Exception incomplete) when (incomplete is CommandException or IOException)
         {

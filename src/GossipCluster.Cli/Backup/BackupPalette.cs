@@ -89,7 +89,7 @@ internal static class BackupPalette
             await using var chosen = await OpenAsync(run, folder, BackupUse.RestoreCluster, stop);
             var (keys, expired) = await restore.RunAsync(chosen.Chain, stop);
             var leftOut = expired > 0 ? $" {expired} more {(expired == 1 ? "has" : "have")} expired since the backup." : string.Empty;
-            if (run.IsJson) run.JsonLine(new { keys, expired });
+            if (run.IsJson) run.JsonLine(new { keys, expired, devices = restore.DeviceCount });
             else run.Output.Line($"{KeyProgress.KeysAre(keys)} restored.{leftOut}");
             return restore.AnswersQueries ? ExitCode.Done : ExitCode.WithFailures;
         }, cancel);

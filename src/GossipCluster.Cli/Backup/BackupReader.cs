@@ -17,6 +17,12 @@ internal sealed record BackupHead(string Leaves, int[] Changed, long Keys)
     /// <summary>True if an atomic bucket of the partition may have half of a transaction.</summary>
     public bool Torn { get; init; }
 
+    /// <summary>That of the cluster, if the file has the identities of its documents and the records about devices.</summary>
+    public string? Family { get; init; }
+
+    /// <summary>How many of those records follow the keys, at most.</summary>
+    public long Records { get; init; }
+
     public static string WarningFor(int tornCount) =>
         $"Warning: {tornCount} partitions were copied without a majority. An atomic bucket there may have half of a transaction.";
 }
@@ -47,23 +53,27 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
     /// <param name="n">The partition's n_val.</param>
     /// <param name="partition">The partition's number.</param>
     /// <param name="cancel">Ends reading.</param>
-    public static async IAsyncEnumerable<KeyContent> KeysOfAsync(
-        BackupFolder folder, IReadOnlyList<BackupManifest> chain, int n, int partition, [EnumeratorCancellation] CancellationToken cancel)
-    {
-        // The newest backup with a leaf has all of its keys. Older ones have keys that were changed or deleted since.
-        var isCovered = new HashSet<int>();
-        foreach (var backup in chain)
-        {
-            if (backup.Files.FirstOrDefault(file => file.NVal == n && file.Partition == partition) is not { } file) continue;
-            using var reader = new BackupReader(folder.SourceOf(backup, file));
-            var head = await reader.NextHeadAsync(cancel);
-            await foreach (var key in reader.KeysAsync(cancel))
-            {
-                if (!isCovered.Contains(key.Leaf)) yield return key;
-            }
+    public static IAsyncEnumerable<KeyContent> KeysOfAsync(
+        BackupFolder folder, IReadOnlyList<BackupManifest> chain, int n, int partition, CancellationToken cancel) =>
+        MergeAsync(FilesOf(folder, chain, n, partition), (reader, _) => reader.KeysAsync(cancel), key => key.Leaf, cancel);
 
-            isCovered.UnionWith(head.Changed);
+    /// <summary>Like <see cref="KeysOfAsync"/>, for what the buckets of the partition store about their devices.</summary>
+    public static IAsyncEnumerable<SavedRecord> RecordsOfAsync(
+        BackupFolder folder, IReadOnlyList<BackupManifest> chain, int n, int partition, CancellationToken cancel) =>
+        MergeAsync(FilesOf(folder, chain, n, partition), (reader, head) => reader.RecordsAsync(head, cancel), one => one.Leaf, cancel);
+
+    /// <summary>The <see cref="BackupHead.Family"/> that all files of a chain have; null if one has none or another.</summary>
+    public static async Task<string?> FamilyOfAsync(BackupFolder folder, IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
+    {
+        string? family = null;
+        foreach (var source in chain.SelectMany(backup => backup.Files.Select(file => folder.SourceOf(backup, file))))
+        {
+            var head = await HeadOfAsync(source, cancel);
+            family ??= head.Family;
+            if (head.Family is null || head.Family != family) return null;
         }
+
+        return family;
     }
 
     /// <summary>The partitions that have keys in a chain.</summary>
@@ -87,6 +97,31 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => _lines.Complete();
+
+    private static IEnumerable<BackupSource> FilesOf(BackupFolder folder, IReadOnlyList<BackupManifest> chain, int n, int partition) =>
+        from backup in chain
+        from file in backup.Files
+        where file.NVal == n && file.Partition == partition
+        select folder.SourceOf(backup, file);
+
+    /// <summary>The newest file with a leaf has all of its lines. Older ones have lines that were changed or deleted since.</summary>
+    private static async IAsyncEnumerable<T> MergeAsync<T>(
+        IEnumerable<BackupSource> files, Func<BackupReader, BackupHead, IAsyncEnumerable<T>> linesOf, Func<T, int> leafOf,
+        [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var isCovered = new HashSet<int>();
+        foreach (var source in files)
+        {
+            using var reader = new BackupReader(source);
+            var head = await reader.NextHeadAsync(cancel);
+            await foreach (var line in linesOf(reader, head))
+            {
+                if (!isCovered.Contains(leafOf(line))) yield return line;
+            }
+
+            isCovered.UnionWith(head.Changed);
+        }
+    }
 
     /// <summary>Reads a file again from the first part of a key, so that no more than one part is in memory.</summary>
     private static async IAsyncEnumerable<KeyContent> PartsAsync(
@@ -112,6 +147,18 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
                 divided = key.Name;
                 yield return key with { Parts = PartsAsync(file, linesBefore, key.Name, cancel) };
             }
+        }
+    }
+
+    private async IAsyncEnumerable<SavedRecord> RecordsAsync(BackupHead head, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        while (head.Records > 0)
+        {
+            var (record, isLast) = await NextAsync(ParseRecord, LineBytesMax, cancel);
+            if (isLast) yield break;
+            if (record is null) continue;
+
+            yield return record is { Record: not null, Type: not null, Bucket: not null, Content: not null } ? record : throw Damaged();
         }
     }
 
@@ -162,6 +209,13 @@ internal sealed class BackupReader(BackupSource file) : IDisposable
 
     private static T? Parse<T>(ReadOnlySequence<byte> line) =>
         JsonSerializer.Deserialize<T>(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), KeyContent.Json);
+
+    /// <summary>Most lines have keys, and are not parsed.</summary>
+    private static (SavedRecord? Record, bool IsLast) ParseRecord(ReadOnlySequence<byte> line)
+    {
+        var start = new SequenceReader<byte>(line);
+        return (start.IsNext("{\"record\":"u8) ? Parse<SavedRecord>(line) : null, start.IsNext("{\"end\":true}"u8));
+    }
 
     private CommandException Damaged() => new($"{file.Path} is damaged. To check all files: gossip backup verify");
 

@@ -62,6 +62,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         }
 
         var cluster = content.GetProperty("cluster").GetString()!;
+        earlier.Family = content.TryGetProperty("family", out var family) ? family.GetString() : null;
         Time = await ClusterTime.ReadAsync(node, progress, cancel);
         var id = await earlier.NextIdAsync(Time, cancel);
         var chain = isFull ? [] : await earlier.ChainAsync(id, cluster, FullAfter, cancel);
@@ -127,7 +128,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
         Partition partition, IReadOnlyList<BackupManifest> chain, BackupDraft draft, CancellationToken cancel)
     {
         var before = chain.SelectMany(backup => backup.Files.Select(file => (Backup: backup, File: file))).FirstOrDefault(one => one.File.NVal == partition.NVal && one.File.Partition == partition.Number);
-        var known = before.File is null ? null : (await BackupReader.HeadOfAsync(folder.SourceOf(before.Backup, before.File), cancel)).Leaves;
+        var last = before.File is null ? null : await BackupReader.HeadOfAsync(folder.SourceOf(before.Backup, before.File), cancel);
         var name = BackupFile.NameOf(partition.NVal, partition.Number);
         var trouble = "None of its nodes has a known address.";
         var hasTornCopy = false;
@@ -143,13 +144,16 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
             {
                 try
                 {
-                    var head = await ReceiveAsync(member, partition, known, draft, cancel);
+                    var head = await ReceiveAsync(member, partition, last?.Leaves, draft, cancel);
                     var triesOthers = head.Torn && round == 0 && member != members[^1];
                     hasTornCopy |= triesOthers;
                     if (triesOthers) continue;
 
                     if (head.Torn) Interlocked.Increment(ref _tornCount);
-                    if (head.Changed.Length > 0) return await draft.KeepAsync(partition.NVal, partition.Number, head.Keys, cancel);
+
+                    // Even without changes, a whole copy shows that the last one has no half of a transaction.
+                    var isNews = head.Changed.Length > 0 || (last is { Torn: true } && !head.Torn);
+                    if (isNews) return await draft.KeepAsync(partition.NVal, partition.Number, head.Keys, cancel);
                     draft.Discard(name);
                     return null;
                 }
@@ -181,7 +185,7 @@ internal sealed class BackupRun(GossipClusterClient node, BackupFolder folder, A
     private async Task<BackupHead> ReceiveAsync(
         ExportingNode from, Partition partition, string? known, BackupDraft draft, CancellationToken cancel)
     {
-        var request = JsonSerializer.Serialize(new { known, idle = IsIdle });
+        var request = JsonSerializer.Serialize(new { known, idle = IsIdle, devices = true });
         using var response = await from.ExportAsync(partition.NVal, partition.Number, request, cancel);
         await using var source = await response.Content.ReadAsStreamAsync(cancel);
         var name = BackupFile.NameOf(partition.NVal, partition.Number);

@@ -83,6 +83,7 @@ internal static class GroupWriter
         json.WritePropertyName("op"u8);
         operation.WriteTo(json, JoinedOperation.Relaxed);
         json.WriteBoolean("replace"u8, true);
+        if (key.Identity is not null) json.WriteString("identity"u8, key.Identity);
         if (BatchEntry.IsNever(key.Expires)) json.WriteNumber("ttl"u8, 0);
         else if (key.Expires is { } end) json.WriteString("expires"u8, end);
         json.WriteEndObject();

@@ -6,16 +6,21 @@ namespace GossipCluster.Cli.Backup;
 /// <summary>Divides keys into groups that fit into one request, so that only one group at a time is in memory.</summary>
 internal static class KeyGroups
 {
-    public static async IAsyncEnumerable<List<KeyContent>> InGroupsAsync(
-        this IAsyncEnumerable<KeyContent> keys, int countMax = BatchSender.WritesMax)
+    public static IAsyncEnumerable<List<KeyContent>> InGroupsAsync(
+        this IAsyncEnumerable<KeyContent> keys, int countMax = BatchSender.WritesMax) =>
+        keys.InGroupsAsync(countMax, BatchSender.LengthMax, BytesOf);
+
+    /// <summary>A group ends with the line that reaches one of the limits.</summary>
+    public static async IAsyncEnumerable<List<T>> InGroupsAsync<T>(
+        this IAsyncEnumerable<T> lines, int countMax, long bytesMax, Func<T, int> bytesOf)
     {
-        var group = new List<KeyContent>();
+        var group = new List<T>();
         var bytes = 0L;
-        await foreach (var key in keys)
+        await foreach (var line in lines)
         {
-            group.Add(key);
-            bytes += JsonMarshal.GetRawUtf8Value(key.Value).Length + (key.Registers?.Length ?? 0);
-            if (group.Count < countMax && bytes < BatchSender.LengthMax) continue;
+            group.Add(line);
+            bytes += bytesOf(line);
+            if (group.Count < countMax && bytes < bytesMax) continue;
             yield return group;
             group = [];
             bytes = 0;
@@ -23,4 +28,6 @@ internal static class KeyGroups
 
         if (group.Count > 0) yield return group;
     }
+
+    private static int BytesOf(KeyContent key) => JsonMarshal.GetRawUtf8Value(key.Value).Length + (key.Registers?.Length ?? 0);
 }

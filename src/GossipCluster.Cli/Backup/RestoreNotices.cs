@@ -50,7 +50,7 @@ internal sealed class RestoreNotices(GossipClusterClient node, RetryTimes times,
             : $"If an earlier restore of this bucket was killed, devices were not told of its end. {AdviceFor(type, bucket)}");
     }
 
-    private static string PathOf(string type, string bucket) =>
+    public static string PathOf(string type, string bucket) =>
         $"/types/{Uri.EscapeDataString(type)}/buckets/{Uri.EscapeDataString(bucket)}";
 
     private static string AdviceFor(string type, string bucket) => $"To tell them, send: POST {PathOf(type, bucket)}/restores";

@@ -30,6 +30,9 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     /// <summary>After the run: true if all indexes are built.</summary>
     public bool AnswersQueries { get; private set; }
 
+    /// <summary>After the run: how many devices the cluster knows from the backup.</summary>
+    public long DeviceCount { get; private set; }
+
     /// <summary>Restores a backup. Returns how many keys the cluster has of it, and how many had expired.</summary>
     /// <param name="chain">From <see cref="BackupCatalog.ChainOf"/>.</param>
     /// <param name="cancel">Ends the run.</param>
@@ -37,7 +40,8 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
     public async Task<(long Keys, long Expired)> RunAsync(IReadOnlyList<BackupManifest> chain, CancellationToken cancel)
     {
         await _restored.DuringAsync("Checking the files of the backup", RequireUndamagedAsync(chain, cancel));
-        if (await BackupReader.CountTornAsync(folder, chain, cancel) is > 0 and var torn) progress(BackupHead.WarningFor(torn));
+        var torn = await BackupReader.CountTornAsync(folder, chain, cancel);
+        if (torn > 0) progress(BackupHead.WarningFor(torn));
 
         var target = new RestoreTarget(node, chain[0], Times);
         var partitions = BackupReader.PartitionsOf(chain)
@@ -48,13 +52,16 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         await target.ClaimAsync(cancel);
 
         _hasBegun = true;
+        var devices = new RestoredDevices(node, folder, chain, Times);
+        await devices.PauseAsync(isTorn: torn > 0, cancel);
+
         var schema = new RestoredSchema(node, chain[0], progress);
         var indexes = new IndexWait(node, Times, progress);
         await schema.CreateTypesAsync(cancel);
         _uniqueTypes = await schema.UniqueTypesAsync(cancel);
         try
         {
-            await WriteAsync(chain, partitions, target, indexes, cancel);
+            await WriteAsync(chain, partitions, target, indexes, devices, cancel);
         }
         catch (CommandException failed) when (schema.HasIndexes && IsMemoryShort(failed))
         {
@@ -62,7 +69,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             progress("The nodes have too little memory for keys and indexes. The restore continues with the keys alone.");
             await schema.DropIndexesAsync(cancel);
             await CheckTargetAsync();
-            await WriteAsync(chain, partitions, target, indexes, cancel);
+            await WriteAsync(chain, partitions, target, indexes, devices, cancel);
         }
 
         // The files may have changed since the first check.
@@ -71,6 +78,9 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         AnswersQueries = await indexes.RunAsync(cancel);
         foreach (var type in _uniqueTypes) await new RestoredDuplicates(node, progress).ReportAsync(type, bucket: null, cancel);
         await target.ReleaseAsync(cancel);
+        await devices.AdmitAsync(cancel);
+        DeviceCount = devices.Count;
+        if (devices.Outlook is { } outlook) progress(outlook);
         return (_restored.Count, _expired);
 
         Task CheckTargetAsync()
@@ -90,7 +100,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
 
     private async Task WriteAsync(
         IReadOnlyList<BackupManifest> chain, IEnumerable<IAsyncEnumerable<KeyContent>> partitions, RestoreTarget target, IndexWait indexes,
-        CancellationToken cancel)
+        RestoredDevices devices, CancellationToken cancel)
     {
         // Later backups repeat an unknown number of keys.
         long? total = chain is [var full] ? full.KeyCount : null;
@@ -104,15 +114,16 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             Clock = time, SavesOldValues = false, AllowsDuplicatesIn = _uniqueTypes,
         };
 
-        // A cluster whose keys were all deleted still knows its devices.
         var notices = new RestoreNotices(cluster, Times, progress);
-        var typesWithDevices = chain[0].Types.EnumerateArray()
-            .Where(type => RestoreNotices.AreNeededFor(type.GetProperty("props")))
-            .Select(type => type.TextOf("name"))
-            .ToHashSet(StringComparer.Ordinal);
         var parallel = Math.Min(ParallelMax, ParallelPerNode * cluster.Options.Nodes.Count);
         var options = new ParallelOptions { MaxDegreeOfParallelism = parallel, CancellationToken = cancel };
-        await notices.RepeatAfterAsync(() => Parallel.ForEachAsync(partitions, options, WritePartitionAsync), cancel);
+        await notices.RepeatAfterAsync(WriteAllAsync, cancel);
+
+        async Task WriteAllAsync()
+        {
+            await Parallel.ForEachAsync(partitions, options, WritePartitionAsync);
+            await _restored.DuringAsync("Restoring the marks of devices", devices.WriteAsync(notices, cancel));
+        }
 
         async ValueTask WritePartitionAsync(IAsyncEnumerable<KeyContent> keys, CancellationToken stop)
         {
@@ -126,10 +137,10 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             var expired = group.RemoveAll(key => key.Expires <= now);
             Interlocked.Add(ref _expired, expired);
             _restored.LeaveOut(expired);
-            foreach (var (type, bucket) in group.Select(key => (key.Type, key.Bucket)).Distinct()) indexes.Note(type, bucket);
-
-            var shared = group.Where(key => typesWithDevices.Contains(key.Type));
-            await Parallel.ForEachAsync(shared, stop, async (key, _) => await notices.SendAsync(key.Type, key.Bucket, cancel));
+            var buckets = group.Select(key => (key.Type, key.Bucket)).Distinct().ToList();
+            foreach (var (type, bucket) in buckets) indexes.Note(type, bucket);
+            await Parallel.ForEachAsync(
+                buckets, stop, async (one, _) => await devices.AnnounceAsync(one.Type, one.Bucket, notices, cancel));
 
             var left = await GroupWriter.TryReplaceAsync(cluster, group.FindAll(key => !target.Has(key)), stop);
             await Task.WhenAll(left.Select(key => writer.ReplaceAsync(key, stop)));

@@ -41,7 +41,12 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     {
         var claims = await ClaimsAsync(cancel);
         if (claims.FirstOrDefault(claim => claim != Claim) is { } other) throw OtherRestore(other);
-        IsContinued = claims.Count > 0;
+
+        // Devices are let in only after the marker is gone, so a restore can be interrupted in between.
+        var unfinished = (await node.GetAsync("/cluster/self", cancel)).TextOf("unfinished_restore");
+        if (unfinished.Length > 0 && unfinished != backup.Id) throw OtherRestore(unfinished);
+
+        IsContinued = claims.Count > 0 || unfinished.Length > 0;
         if (!IsContinued)
         {
             await foreach (var (type, bucket) in BucketsAsync(cancel))
@@ -76,7 +81,7 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
         throw OtherRestore(other);
     }
 
-    /// <summary>Ends the restore. Afterwards it cannot be continued.</summary>
+    /// <summary>Deletes the marker.</summary>
     public async Task ReleaseAsync(CancellationToken cancel)
     {
         var delete = new { type = Marker.BucketType, bucket = Marker.Bucket, key = Marker.Key, delete = true };

@@ -25,6 +25,9 @@ internal sealed record KeyContent(
     [JsonIgnore]
     public DataKey Name => new(Type, Bucket, Key);
 
+    /// <summary>For a document of an atomic bucket: what tells it from others that had its key (docs/design.md#0094).</summary>
+    public string? Identity { get; init; }
+
     /// <summary>In a file, each line of a very large key has a part of its map here, and no value.</summary>
     public JsonElement Part { get; init; }
 

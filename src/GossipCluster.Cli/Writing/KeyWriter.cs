@@ -88,6 +88,8 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     /// <exception cref="CommandException">The cluster refuses the value, or does not answer.</exception>
     public async Task<bool> CreateDocumentAsync(KeyContent key, CancellationToken cancel)
     {
+        if (key.Identity is not null) return await TryCreateAsync(key, cancel);
+
         var whole = new JsonObject { [string.Empty] = JsonSerializer.SerializeToNode(key.Value, KeyContent.Json) };
         var entry = BatchEntry.Of(key.Name, "op", new JsonObject { ["default"] = whole });
         if (!TrySetExpiry(entry, key.Expires)) return true;
@@ -143,6 +145,17 @@ internal sealed class KeyWriter(GossipClusterClient cluster, RetryTimes times, A
     {
         var entry = value.EntryOf(Rebuild.OperationsOf(key).Single());
         if (AllowsDuplicatesIn.Contains(key.Type, StringComparer.Ordinal)) entry["allow_duplicates"] = true;
+        if (key.Identity is not null) entry["identity"] = key.Identity;
+
+        // Nodes of 0.5 know no identities, and then no device uses them.
+        var result = await SendDocumentAsync(key, entry, cancel);
+        return key.Identity is not null && result.TextOf("title") is LoadNotice.OlderNodes or "bad-batch-operation"
+            ? await WriteDocumentAsync(key with { Identity = null }, value, cancel)
+            : result;
+    }
+
+    private async Task<JsonElement> SendDocumentAsync(KeyContent key, JsonObject entry, CancellationToken cancel)
+    {
         if (!IsLong(key)) return await _writes.ResultAsync(entry, cancel);
 
         var whole = await _large.SendAsync(entry, cancel);

@@ -15,6 +15,7 @@ internal sealed record Check(string Id, string Invariant, Func<ClusterSnapshot, 
         .. DecisionChecks.All, .. ServiceChecks.All, .. RemovalChecks.All, .. RoomChecks.All, PartitionCheck.Instance,
         SlowKeyCheck.Instance,
         BackupCheck.Instance,
+        RestoreCheck.Instance,
         GrowthCheck.Instance,
     ];
 

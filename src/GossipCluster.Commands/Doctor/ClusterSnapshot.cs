@@ -228,6 +228,9 @@ internal sealed record SelfAnswer
 
     /// <summary>Null unless the cluster waits for the first backup of a schedule.</summary>
     public BackupAnswer? ExpectedBackup { get; init; }
+
+    /// <summary>The backup whose restore has begun and not ended; null if there is none.</summary>
+    public string? UnfinishedRestore { get; init; }
 }
 
 /// <summary>The cluster to which a node belongs.</summary>

@@ -158,6 +158,7 @@ internal static class GossipClusterHttp
         cluster.MapTokens();
         cluster.MapBackup();
         cluster.MapLastBackup();
+        cluster.MapRestore();
         cluster.MapLoads();
         cluster.MapPurge();
         Redis.RedisEndpoints.Map(cluster);

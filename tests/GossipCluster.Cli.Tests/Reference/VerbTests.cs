@@ -139,7 +139,8 @@ public sealed partial class VerbTests : ClusterTest
         examples["cluster down"] = ExampleOf(cluster, "cluster down n3 --force --output json", (await RunAsync(cluster, "cluster down n3 --force --output json")).Output);
 
         // It needs an empty cluster: see BackupTests.
-        examples["backup restore"] = "    $ gossip backup restore /backups/json --output json\n    {\"keys\":7,\"expired\":0}\n";
+        examples["backup restore"] =
+            "    $ gossip backup restore /backups/json --output json\n    {\"keys\":7,\"expired\":0,\"devices\":0}\n";
 
         // It does not end: see BackupJobTests.
         examples["backup schedule"] = "    $ gossip backup schedule /backups/shop --keep-days 14\n    20261220T141500Z: 7 keys\n"

@@ -91,6 +91,7 @@ public sealed class CheckTests
         ("disk-full", snapshot => Self(snapshot, "n2", self => self with { Disk = self.Disk with { FreeBytes = 1L << 30 } })),
         ("memory-short", snapshot => Self(snapshot, "n2", self => self with { MemoryPercent = 66 })),
         ("log-shortened", snapshot => Self(snapshot, "n2", self => self with { LogShortenedAt = Now.AddDays(-6) })),
+        ("restore-unfinished", snapshot => Self(snapshot, "n2", self => self with { UnfinishedRestore = "20270101T030000Z" })),
         ("backup-overdue", snapshot => Self(snapshot, "n2", self => self with { LastBackup = new(100_000, 26, Overdue: true) })),
         ("certificate-ends", snapshot => Self(snapshot, "n2", self => self with { CertificateEnd = Now.AddDays(9) })),
         ("open", snapshot => Self(snapshot, "n2", self => self with { Open = true })),

@@ -124,7 +124,8 @@ internal sealed class NotReadyNode : IAudits, IExports, IRuntime, IFeeds, IPurge
 
     public ValueTask<bool> DamageAsync(Key key, int n, DamageKind? kind, bool onDisk) => ValueTask.FromResult(false);
 
-    public async IAsyncEnumerable<ExportPart?> ExportAsync(ReplicaAddress replica, ImmutableArray<UInt128> known, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<ExportPart?> ExportAsync(
+        ReplicaAddress replica, ImmutableArray<UInt128> known, bool withDevices, [EnumeratorCancellation] CancellationToken cancel)
     {
         await Task.CompletedTask;
         yield return null;

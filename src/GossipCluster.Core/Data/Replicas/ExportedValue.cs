@@ -14,6 +14,9 @@ public sealed record ExportedValue(Key Key, DataValue Value, DateTimeOffset? Exp
     /// <summary>The leaf of the hash tree that changes with the value.</summary>
     public int Leaf { get; private init; }
 
+    /// <summary>The visible items of the key, for a feature that stores more than the value.</summary>
+    internal (ItemTree Tree, ReplicaTable Table) Items { get; private init; }
+
     /// <summary>Reads a chunk, for readers that have no replica. Empty if it is malformed.</summary>
     public static IEnumerable<ExportedValue> AllIn(Record chunk)
     {
@@ -24,7 +27,8 @@ public sealed record ExportedValue(Key Key, DataValue Value, DateTimeOffset? Exp
             if (ValueReader.Read(tree, table, now: 0) is not { } value) continue;
             var never = ItemPath.IsTimed(tree.RootByte) ? DateTimeOffset.MaxValue : (DateTimeOffset?)null;
             var end = ValueReader.TimeOfEnd(tree, table, now: 0) ?? never;
-            yield return new ExportedValue(Aliases.NameOf(key, tree), value, end) { Leaf = MerkleTree.LeafOf(key.Hash) };
+            var leaf = MerkleTree.LeafOf(key.Hash);
+            yield return new ExportedValue(Aliases.NameOf(key, tree), value, end) { Leaf = leaf, Items = (tree, table) };
         }
     }
 }

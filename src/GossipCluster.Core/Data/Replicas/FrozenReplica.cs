@@ -49,6 +49,9 @@ public sealed class FrozenReplica
     /// <summary>The number of places: that of the keys, unless some are divided.</summary>
     public int PlaceCount { get; }
 
+    /// <summary>In a backup: how many of the keys are hidden. They are the last ones.</summary>
+    internal int RecordCount { get; init; }
+
     /// <summary>The id compactions that are needed to understand the names of the dots.</summary>
     internal IReadOnlyList<Record> IdCompactions { get; }
 

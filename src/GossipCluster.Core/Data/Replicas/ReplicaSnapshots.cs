@@ -19,30 +19,47 @@ internal sealed class ReplicaSnapshots(
         new(transfer, durable.Clock.ToSet(), durable.Table, durable.Keys.Freeze(), Pieces, compactions.All());
 
     /// <summary>For a backup: freezes the items that are visible now in some leaves of the hash tree.</summary>
-    public async Sliced<FrozenReplica> FreezeVisible(ulong transfer, IReadOnlySet<int> leaves, Slicer slicer)
+    /// <remarks>Hidden keys are left out, except those that <paramref name="isRecord"/> chooses. These come last.</remarks>
+    public async Sliced<FrozenReplica> FreezeVisible(
+        ulong transfer, IReadOnlySet<int> leaves, Slicer slicer, Func<Key, bool>? isRecord = null)
     {
         var clock = durable.Clock.ToSet();
         var time = now();
         var selected = new List<KeyBucket>();
+        var records = new List<KeyBucket>();
 
         // Notes must be read with the names that the items have now.
         var names = new ReplicaTable(durable.Table);
         foreach (var part in leaves.Count > 0 ? durable.Keys.Freeze() : [])
         {
+            var hasRecords = false;
+            selected.Add(await Select(part, key =>
+            {
+                hasRecords |= key.IsHidden && isRecord?.Invoke(key) == true;
+                return !key.IsHidden;
+            }));
+            if (hasRecords) records.Add(await Select(part, isRecord!));
+        }
+
+        var pieces = Pieces with { KeyBytesMax = durable.Options.Limits.WholeKeyBytesMax, AreReadable = true };
+        return new FrozenReplica(transfer, clock, durable.Table, [.. selected, .. records], pieces, [])
+        {
+            RecordCount = records.Sum(part => part.Count),
+        };
+
+        async Sliced<KeyBucket> Select(KeyBucket part, Func<Key, bool> isChosen)
+        {
             var changes = new List<(Key, ItemTree)>();
             foreach (var (key, tree) in part)
             {
-                var isWanted = leaves.Contains(MerkleTree.LeafOf(key.Hash)) && !key.IsHidden;
+                var isWanted = leaves.Contains(MerkleTree.LeafOf(key.Hash)) && isChosen(key);
                 var visible = isWanted ? await KeyScan.VisibleOf(tree, names, time, slicer) : default;
                 if (!visible.IsSameAs(tree)) changes.Add((key, visible));
                 await slicer.Visit(Slicer.LookupBytes);
             }
 
-            selected.Add(changes.Count == 0 ? part : part.With(changes));
+            return changes.Count == 0 ? part : part.With(changes);
         }
-
-        var pieces = Pieces with { KeyBytesMax = durable.Options.Limits.WholeKeyBytesMax, AreReadable = true };
-        return new FrozenReplica(transfer, clock, durable.Table, [.. selected], pieces, []);
     }
 
     /// <summary>The records from which a new replica gets the same state, each in its own batch. Null is a pause in a large key.</summary>

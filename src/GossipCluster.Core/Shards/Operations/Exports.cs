@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Paxos;
@@ -22,6 +23,9 @@ namespace GossipCluster.Core.Shards.Operations;
 public sealed record ExportPart(
     ulong Export, ImmutableArray<UInt128> Leaves, ImmutableArray<int> Changed, int KeyCount, Record? Chunk, int? Next)
 {
+    /// <summary>How many records about devices follow the keys.</summary>
+    public int RecordCount { get; init; }
+
     /// <summary>True if the chunk has only a piece of one key. The pieces of a key follow each other.</summary>
     public bool HasPiece { get; init; }
 
@@ -52,7 +56,8 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     /// <param name="request">Gets the reply.</param>
     /// <param name="address">The replica.</param>
     /// <param name="known">The leaves of an earlier export, which are left out if they have not changed. Empty for everything.</param>
-    public void Begin(IReply<ExportPart?> request, ReplicaAddress address, ImmutableArray<UInt128> known)
+    /// <param name="withDevices">True to add what buckets store about their devices, from the same moment.</param>
+    public void Begin(IReply<ExportPart?> request, ReplicaAddress address, ImmutableArray<UInt128> known, bool withDevices = false)
     {
         if (replicas.Find(address) is not { Protocol.Role: { IsPrimary: true, IsUpToDate: true } } hosted || _exports.Count >= CountMax)
         {
@@ -63,7 +68,11 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         var question = new CoordinationMessage.ClockRequest(shard.NextNumber());
         var clocks = new Round(shard, hosted.Protocol.Role.OtherMembers, ClockTerms, node => shard.Effects.Send(node, address, question));
         var cut = new BucketCut(shard, hosted, requests);
-        var export = new Export(question.Call, request, hosted, known, clocks, cut) { EndsAt = shard.Now + CatchUpPatience };
+        var export = new Export(question.Call, request, hosted, known, clocks, cut)
+        {
+            EndsAt = shard.Now + CatchUpPatience,
+            IsRecord = withDevices ? key => DeviceRecords.Includes(key) : null,
+        };
         foreach (var compaction in hosted.Replica.Compactions.All()) export.Names.TryLearn(compaction, out _);
         _exports.Add(export.Number, export);
         FreezeIfComplete(export);
@@ -147,8 +156,9 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         (export.EndsAt, export.HasReplied) = (shard.Now + ReaderPatience, true);
         var isLast = next == frozen.PlaceCount;
         if (isLast) _exports.Remove(export.Number);
-        var part = new ExportPart(export.Number, export.Leaves, export.Changed, frozen.KeyCount, chunk, isLast ? null : next);
-        request.Send(part with { MayBeTorn = export.MayBeTorn, HasPiece = frozen.IsPieceAt(from) });
+        var keyCount = frozen.KeyCount - frozen.RecordCount;
+        var part = new ExportPart(export.Number, export.Leaves, export.Changed, keyCount, chunk, isLast ? null : next);
+        request.Send(part with { MayBeTorn = export.MayBeTorn, HasPiece = frozen.IsPieceAt(from), RecordCount = frozen.RecordCount });
     }
 
     private sealed class Export(
@@ -165,6 +175,9 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         public Round Clocks { get; } = clocks;
 
         public BucketCut Cut { get; } = cut;
+
+        /// <summary>Chooses the hidden keys to export; null for none.</summary>
+        public Func<Key, bool>? IsRecord { get; init; }
 
         public bool MayBeTorn { get; private set; }
 
@@ -195,7 +208,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
             MayBeTorn = Cut.IsUnconfirmed;
             Leaves = [.. Hosted.Replica.HashTree.Leaves];
             Changed = [.. Enumerable.Range(0, Leaves.Length).Where(leaf => known.IsEmpty ? Leaves[leaf] != 0 : Leaves[leaf] != known[leaf])];
-            Frozen = await Hosted.Replica.Snapshots.FreezeVisible(Number, Changed.ToHashSet(), slicer);
+            Frozen = await Hosted.Replica.Snapshots.FreezeVisible(Number, Changed.ToHashSet(), slicer, IsRecord);
         }
     }
 }

@@ -150,6 +150,7 @@ internal static class NodeEndpoints
             facts.HintBytesMax,
             LastBackup = LastBackupEndpoints.Describe(state, clock.GetUtcNow()),
             ExpectedBackup = LastBackupEndpoints.DescribeExpected(state, clock.GetUtcNow()),
+            UnfinishedRestore = cluster.History.Backup,
             CertificateEnd = facts.CertificateEnd is { } end ? Answer.Time(end) : null,
         });
     }

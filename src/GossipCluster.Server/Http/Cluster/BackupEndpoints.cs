@@ -5,12 +5,11 @@ using System.Runtime.InteropServices;
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Store;
+using GossipCluster.Client.Devices;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Node.Http.Data;
-using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Schema;
 using GossipCluster.Node.Http.Server;
@@ -28,9 +27,6 @@ internal static class BackupEndpoints
 
     // As a chunk, as items, as a value and as JSON, some of them in buffers that double.
     private const int CopiesOfExportedKey = 8;
-
-    // Most keys of Redis clients never expire.
-    private static readonly string Never = Answer.Time(DateTimeOffset.MaxValue);
 
     public static void MapBackup(this IEndpointRouteBuilder cluster)
     {
@@ -55,6 +51,7 @@ internal static class BackupEndpoints
         return Answer.Json(new
         {
             Cluster = cluster.Id.ToString("x16", CultureInfo.InvariantCulture),
+            Family = FamilyOf(cluster)?.ToString(),
             Partitions = from n in cluster.State.NVals
                          from partition in Enumerable.Range(0, ring.PartitionCount)
                          select new { NVal = n, Partition = partition, Nodes = ring.PreferenceList(partition).Primaries(n).ToArray().Select(node => node.Text) },
@@ -72,6 +69,8 @@ internal static class BackupEndpoints
     /// `"torn":true` in the first line says that no majority has confirmed that atomic buckets have only whole transactions.
     /// A Redis key of more than 72 MiB has several lines in a row. Each has a `part` of the map in place of `value`, and all but
     /// the first have `"continues":true`.
+    /// With `"devices":true`, the first line has the cluster's `family`, atomic documents have their `identity`, and the records about
+    /// devices follow the keys. That needs version 0.6 on all nodes.
     /// An export pauses, so that it does not delay clients. A node without clients, and with much free memory, answers with the
     /// header `GossipCluster-Idle`. If all nodes do, send `"idle":true`: the export then pauses only if this node gets clients.
     /// </remarks>
@@ -81,10 +80,12 @@ internal static class BackupEndpoints
         if (partition >= cluster.State.Ring.PartitionCount || !cluster.State.NVals.Contains(n)) return new Refusal(404, "unknown-partition", "There is no such partition. To list them: GET /cluster/backup");
         if (body.Known is { Length: not MerkleTree.LeafCount * LeafBytes }) return new Refusal(400, "bad-leaves", $"'known' must be the {MerkleTree.LeafCount * LeafBytes} bytes of 'leaves' in an earlier export, in base64.");
         var known = ImmutableArray.Create<UInt128>(MemoryMarshal.Cast<byte, UInt128>(body.Known));
-        Key? lastKey = null;
+        var family = body.Devices ? FamilyOf(cluster) : null;
+        var parts = exports.ExportAsync(new ReplicaAddress(n, partition), known, withDevices: family is not null, http.RequestAborted);
         using var json = new JsonBuffer();
+        var lines = new ExportLines(json, family);
         var (pace, since) = (new ExportPace(TimeProvider.System), Stopwatch.GetTimestamp());
-        await foreach (var part in exports.ExportAsync(new ReplicaAddress(n, partition), known, http.RequestAborted))
+        await foreach (var part in parts)
         {
             if (part is null && !http.Response.HasStarted) return Refusal.Unavailable("This node cannot export the partition now. Try another one of its nodes.");
             if (part is null) break;
@@ -92,20 +93,10 @@ internal static class BackupEndpoints
             {
                 http.Response.ContentType = Negotiation.JsonLines;
                 if (IsIdle(traffic)) http.Response.Headers[IdleHeader] = "true";
-                json.Raw("{"u8).Name("leaves"u8).String(Convert.ToBase64String(MemoryMarshal.AsBytes(part.Leaves.AsSpan()))).Name("changed"u8).Raw((byte)'[');
-                foreach (var leaf in part.Changed) json.Comma().Number(leaf);
-                json.Raw("]"u8).Name("keys"u8).Number(part.KeyCount);
-                if (part.MayBeTorn) json.Name("torn"u8).Boolean(true);
-                json.Raw("}\n"u8);
+                lines.WriteHead(part);
             }
 
-            foreach (var exported in part.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [])
-            {
-                Write(json, exported, part.HasPiece, continues: exported.Key == lastKey);
-                lastKey = exported.Key;
-            }
-
-            if (part.Next is null) json.Raw("{\"end\":true}\n"u8);
+            lines.Write(part);
             var work = Stopwatch.GetElapsedTime(since);
             await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
             json.Clear();
@@ -125,18 +116,12 @@ internal static class BackupEndpoints
         return !traffic.HasClients && memory.LimitBytes - memory.UsedBytes > CopiesOfExportedKey * largestKeys;
     }
 
-    private static void Write(JsonBuffer json, ExportedValue exported, bool isPart, bool continues)
-    {
-        var (key, value, expiresAt) = exported;
-        json.Raw(continues ? "{\"continues\":true,\"leaf\":"u8 : "{\"leaf\":"u8).Number(exported.Leaf);
-        json.Name("type"u8).String(key.Type).Name("bucket"u8).String(key.Bucket).Name("key"u8).String(key.Name);
-        json.Name("datatype"u8).String(TypeJson.Of(value.Type).Name).Name(isPart ? "part"u8 : "value"u8);
-        FullView.Write(json, value, allVersions: false);
-        if (expiresAt is { } end) json.Name("expires"u8).String(end == DateTimeOffset.MaxValue ? Never : Answer.Time(end));
-        json.Raw("}\n"u8);
-    }
+    /// <summary>Null if devices could not rely on a backup: a node of 0.5 keeps no identities, and a restore may lack marks.</summary>
+    private static Hex? FamilyOf(ICluster cluster) =>
+        cluster.History is { IsRestoring: false } history && cluster.State.AllHave(Capability.Selections) ? new Hex(history.Family) : null;
 
     /// <param name="Known">The leaves of an earlier export; null for all keys.</param>
     /// <param name="Idle">True if no other node has clients, whose requests this one would have to serve.</param>
-    internal sealed record ExportRequest(byte[]? Known, bool Idle = false);
+    /// <param name="Devices">True to add what devices need after a restore.</param>
+    internal sealed record ExportRequest(byte[]? Known, bool Idle = false, bool Devices = false);
 }

@@ -93,7 +93,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         var replica = new ReplicaAddress(type.N, cluster.State.Ring.PartitionOf(bucket.PlacementHash));
         Key? tooLarge = null;
         using var json = new JsonBuffer();
-        await foreach (var part in exports.ExportAsync(replica, known: [], http.RequestAborted))
+        await foreach (var part in exports.ExportAsync(replica, known: [], withDevices: false, http.RequestAborted))
         {
             if (part is null or { MayBeTorn: true }) return http.Response.HasStarted ? Results.Empty : NoSnapshot(part is null);
 

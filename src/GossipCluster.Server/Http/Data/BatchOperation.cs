@@ -1,5 +1,7 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Node.Http.Data;
@@ -28,6 +30,9 @@ internal struct BatchOperation
 
     /// <summary>True if a replacement need not obey unique indexes.</summary>
     public bool AllowsDuplicates { get; private set; }
+
+    /// <summary>The identity that a replaced document had in its backup.</summary>
+    public uint? Identity { get; private set; }
 
     public string? Context { get; private set; }
 
@@ -67,8 +72,15 @@ internal struct BatchOperation
         return start..(int)reader.BytesConsumed;
     }
 
-    public readonly Operation.Replace ReplacementBy(Operation content) =>
-        new(content) { ExpiresAt = Expires, AllowsDuplicates = AllowsDuplicates };
+    public readonly Operation.Replace ReplacementBy(Operation content)
+    {
+        if (Identity is not null && content is EditDocument put) content = put with { Identity = Identity };
+        return new(content) { ExpiresAt = Expires, AllowsDuplicates = AllowsDuplicates };
+    }
+
+    private static uint IdentityOf(string? digits) => digits is { Length: 2 * sizeof(uint) }
+        ? uint.Parse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture)
+        : throw new FormatException();
 
     private bool TryReadMember(ref Utf8JsonReader reader)
     {
@@ -83,6 +95,7 @@ internal struct BatchOperation
         else if (name.SequenceEqual("replace"u8)) Replace = reader.GetBoolean();
         else if (name.SequenceEqual("if_none_match"u8) && reader.ValueTextEquals("*"u8)) OnlyCreates = true;
         else if (name.SequenceEqual("allow_duplicates"u8)) AllowsDuplicates = reader.GetBoolean();
+        else if (name.SequenceEqual("identity"u8)) Identity = IdentityOf(reader.GetString());
         else if (name.SequenceEqual("context"u8)) Context = reader.GetString();
         else if (name.SequenceEqual("idempotency_key"u8)) IdempotencyKey = reader.GetString();
         else if (name.SequenceEqual("ttl"u8)) Ttl = isNull ? null : reader.GetInt32();

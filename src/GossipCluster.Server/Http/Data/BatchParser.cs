@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Unicode;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -31,6 +32,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
     private static readonly Refusal BadReplacement = Refusal.BadBatchEntry("\"replace\":true needs an op, and takes no context.");
     private static readonly Refusal BadCondition = Refusal.BadBatchEntry("In a batch, if_none_match needs \"replace\":true.");
     private static readonly Refusal BadExemption = Refusal.BadBatchEntry("allow_duplicates needs \"replace\":true.");
+    private static readonly Refusal BadIdentity =
+        Refusal.BadBatchEntry("identity needs \"replace\":true, and the put of a document in an atomic bucket.");
     private static readonly Conditions IfMissing = new(IfMatch: null, IfNoneMatch: [ValueTag.Any]);
 
     private readonly Dictionary<(string Type, string Bucket), Target> _targets = [];
@@ -102,8 +105,10 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         return count;
     }
 
-    private static Refusal? RefuseReplacement(in BatchOperation given, string? context) => given switch
+    private static Refusal? RefuseReplacement(in BatchOperation given, string? context, BucketType type, Operation content) => given switch
     {
+        { Identity: not null } when !given.Replace || !type.IsAtomic || content is not EditDocument { Root: DocumentStep.SetObject } =>
+            BadIdentity,
         { Replace: true } => given.Op is null || context is not null ? BadReplacement : null,
         { OnlyCreates: true } => BadCondition,
         { AllowsDuplicates: true } => BadExemption,
@@ -136,7 +141,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             context = inner ?? context;
         }
 
-        if (RefuseReplacement(given, context) is { } badReplacement) return new BatchEntry(badReplacement);
+        if (RefuseReplacement(given, context, type, operation) is { } badReplacement) return new BatchEntry(badReplacement);
         if (given.Replace) operation = given.ReplacementBy(operation);
 
         var badContext = gateway.Decode(key, context, out var clock, out var seen);

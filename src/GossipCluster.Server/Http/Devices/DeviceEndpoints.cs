@@ -2,6 +2,8 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
+using System.Text.Json.Serialization;
+using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
@@ -20,9 +22,15 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
     private static readonly Refusal BadDevice =
         Refusal.BadParameter("user and device query parameters must name one device, as the list of devices shows it");
 
+    private static readonly Refusal NoRestore =
+        new(409, "no-restore", "A cluster takes records about devices only while a backup of another cluster is restored into it.");
+
+    private static readonly Refusal BadRecords = Refusal.BadParameter("'records' must be objects with 'record' and 'content' in base64.");
+
     public void Map(IEndpointRouteBuilder data)
     {
         data.MapRead($"{SharedBucket.Route}/devices", ListAsync).WithQuery("limit", "after");
+        data.MapPost($"{SharedBucket.Route}/devices", RestoreAsync);
         data.MapDelete($"{SharedBucket.Route}/devices", (Delegate)ForgetAsync).WithQuery("user", "device");
         data.MapPost($"{SharedBucket.Route}/restores", (Delegate)NoteRestoreAsync);
     }
@@ -66,6 +74,21 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
     /// </remarks>
     internal Task<IResult> NoteRestoreAsync(HttpContext http) =>
         DecideAsync<RosterChange>(http, new NoteRestore(), _ => Done(http, "to tell devices of a restore"));
+
+    /// <summary>Restore what a bucket stores about its devices</summary>
+    /// <remarks>
+    /// `gossip backup restore` sends the records of a backup after its documents, up to 256 at a time. A record that exists stays.
+    /// </remarks>
+    internal async Task<IResult> RestoreAsync(RecordsRequest body, HttpContext http, ICluster cluster)
+    {
+        if (cluster.History is not { NextFamily: not null } history) return NoRestore;
+        if (body.Records is not { } saved || saved.Any(one => one?.Record is null || one.Content is null)) return BadRecords;
+
+        var restore = new RestoreDevices(history.Era, [.. saved.Select(one => new DeviceRecord(one!.Record, one.Content))]);
+        if (restore.Complaint is { } complaint) return Refusal.BadParameter(complaint);
+
+        return await DecideAsync<RosterChange>(http, restore, _ => Results.NoContent());
+    }
 
     private static int PageSizeOf(string? limit)
     {
@@ -119,4 +142,12 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         var reply = await gateway.Store.WriteAsync(command);
         return reply is WriteReply.Written written ? show((T)written.Result!) : Refusal.Of(reply, command)!;
     }
+
+    /// <param name="Records">Records of this bucket, from a backup.</param>
+    [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
+    internal sealed record RecordsRequest(IReadOnlyList<SavedRecord?>? Records = null);
+
+    /// <param name="Record">Its name.</param>
+    /// <param name="Content">Its value.</param>
+    internal sealed record SavedRecord(byte[]? Record = null, byte[]? Content = null);
 }

@@ -37,6 +37,23 @@ public sealed class DeviceEndpointsTests(RedisNode node) : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("tills", "put", true, "000000aa", 204)]
+    [InlineData("tills", "put", true, "aa", 400)]
+    [InlineData("tills", "put", true, "0000000x", 400)]
+    [InlineData("tills", "put", false, "000000aa", 400)]
+    [InlineData("tills", "patch", true, "000000aa", 400)]
+    [InlineData("documents", "put", true, "000000aa", 400)]
+    public async Task Only_a_replaced_atomic_document_takes_an_identity(string type, string verb, bool replace, string identity, int status)
+    {
+        var op = JsonElement.Parse($$$"""{"{{{verb}}}":{"a":1}}""");
+        var body = JsonSerializer.Serialize(new { operations = new[] { new { type, bucket = "ids", key = "k", op, replace, identity } } });
+
+        var answer = await node.Node.Client.JsonAsync(HttpMethod.Post, "/batch", body, Cancel);
+
+        Assert.Equal(status, answer.GetProperty("results")[0].GetProperty("status").GetInt32());
+    }
+
+    [Theory]
     [InlineData("""{"key":"k","read":true}""", "bad-operation")]
     [InlineData("""{"key":"k","op":{"put":{}},"ttl":1}""", "bad-operation")]
     [InlineData("""{"key":"k","op":{"put":{}},"replace":true}""", "bad-operation")]
