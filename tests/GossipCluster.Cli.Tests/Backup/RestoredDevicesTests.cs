@@ -18,7 +18,7 @@ public sealed class RestoredDevicesTests : ClusterTest
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly Scratch _scratch = new();
-    private readonly Dictionary<string, string> _environment = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _environment = new(StringComparer.Ordinal) { ["GOSSIPCLUSTER_TESTING"] = "1" };
 
     private string Folder => _scratch.PathOf("backups");
 
@@ -120,12 +120,12 @@ public sealed class RestoredDevicesTests : ClusterTest
     public async Task The_first_backup_after_an_upgrade_is_full_and_older_nodes_take_its_documents()
     {
         TakesLong();
-        const string Without = "GOSSIPCLUSTER__TESTING__WITHOUT_CAPABILITIES";
+        const string Without = "GOSSIPCLUSTER__TESTING__WITHOUT";
         _environment[Without] = "selections";
         var node = await StartAsync();
         await RunAsync(node, "put", "shops", "north", "tea", "{}");
         await RunAsync(node, Create);
-        _environment.Clear();
+        _environment.Remove(Without);
         await RestartAsync(node, emptyDisk: false);
         var till = await SellAsync(node, await RegisterAsync(node, "north", "till"));
         var identities = await IdentitiesAsync(node);

@@ -122,6 +122,33 @@ public sealed class IncidentTests : ClusterTest
         };
     }
 
+    [Fact]
+    public async Task The_cluster_is_lost_and_later_a_device_is_stolen()
+    {
+        TakesLong();
+        const string register = """{"version":1,"device":"till-1-9f3c07b2e41a"}""";
+        var cluster = await StartAsync(Plan);
+        var lost = new IncidentPage("cluster-lost", cluster);
+        var stolen = new IncidentPage("device-stolen", cluster);
+        var folder = $"{cluster[0].DataFolder}-backups";
+        await WriteAsync(cancel => cluster.Client.CreateAtomicTypeAsync("shops", "document", cancel));
+        await WriteAsync(cancel => cluster.Client.JsonAsync(HttpMethod.Post, "/types/shops/buckets/north/sync?user=ann", register, cancel));
+        Assert.Equal(0, (await GossipCli.RunAsync(cluster[0], ["backup", "create", folder], Patience, Cancel)).ExitCode);
+
+        await Task.WhenAll(cluster.Select(node => node.KillAsync()));
+        await Task.WhenAll(cluster.Select(node => node.RestartAsync(emptyDisk: true)));
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+        await lost.RunAsync("backup verify /backups/shop", OwnValueOf);
+        await lost.RunAsync("backup restore /backups/shop", OwnValueOf);
+        await lost.IsOverAsync();
+        await HasCartAsync(cluster[0], "tea");
+
+        await stolen.RunAsync("devices forget shops north ann till-1-9f3c07b2e41a");
+        await stolen.IsOverAsync();
+
+        string OwnValueOf(string word) => word == "/backups/shop" ? folder : word;
+    }
+
     private async Task<ProcessCluster> StartAsync(ClusterPlan plan)
     {
         var cluster = await StartCompleteAsync(3, plan);
