@@ -10,12 +10,15 @@ namespace GossipCluster.Offline;
 /// <remarks>Thread-safe. Open one copy for the life of the application, and use a separate file for each user.</remarks>
 public sealed class OfflineCopy : IAsyncDisposable
 {
+    private static readonly TimeSpan CompactionInterval = TimeSpan.FromDays(1);
+
     private readonly Lock _lock = new();
     private readonly SortedDictionary<string, OfflineBucket> _buckets = new(StringComparer.Ordinal);
     private readonly OfflineOptions _options;
     private readonly SyncEndpoint _endpoint;
     private readonly DocumentJson _json;
     private readonly CopyFile _file;
+    private readonly ITimer _compaction;
     private Task? _closing;
 
     private OfflineCopy(string path, HttpClient http, OfflineOptions options)
@@ -24,10 +27,14 @@ public sealed class OfflineCopy : IAsyncDisposable
         _options = options;
         _endpoint = new SyncEndpoint(http, options);
         _json = options.CreateJson();
-        _file = new CopyFile(path, $"{options.DeviceName}-{RandomNumberGenerator.GetHexString(12, lowercase: true)}");
+        var key = FileKey.From(options.EncryptionKey);
+        var newDevice = $"{options.DeviceName}-{RandomNumberGenerator.GetHexString(12, lowercase: true)}";
+        _file = new CopyFile(path, newDevice, key, FileKey.From(options.PreviousEncryptionKey));
         try
         {
             foreach (var name in _file.Buckets()) _buckets.Add(name, Load(name));
+            if (key is not null) _file.Encrypt(key);
+            _file.TryCompact();
         }
         catch
         {
@@ -35,6 +42,7 @@ public sealed class OfflineCopy : IAsyncDisposable
             throw;
         }
 
+        _compaction = options.Clock.CreateTimer(_ => Compact(), state: null, CompactionInterval, CompactionInterval);
         foreach (var bucket in _buckets.Values) bucket.Loop.Start();
     }
 
@@ -51,12 +59,13 @@ public sealed class OfflineCopy : IAsyncDisposable
     /// <param name="cancel">Cancels the call if it has not begun.</param>
     /// <exception cref="IOException">The file is already open, or cannot be read or written.</exception>
     /// <exception cref="InvalidDataException">The file is damaged, belongs to another program, or has a newer format.</exception>
+    /// <exception cref="CryptographicException">The file is encrypted, and the options lack its key.</exception>
     public static Task<OfflineCopy> OpenAsync(
         string path, HttpClient http, OfflineOptions? options = null, CancellationToken cancel = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         ArgumentNullException.ThrowIfNull(http);
-        return Task.Run(() => new OfflineCopy(path, http, options ?? new OfflineOptions()), cancel);
+        return Task.Run(() => Open(path, http, options ?? new OfflineOptions()), cancel);
     }
 
     /// <summary>Returns a bucket. If the file lacks it, it starts empty and begins to sync.</summary>
@@ -80,7 +89,7 @@ public sealed class OfflineCopy : IAsyncDisposable
         if (removed is not null) await removed.Loop.DisposeAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Writes a consistent copy of the open file to a new file.</summary>
+    /// <summary>Writes a consistent copy of the open file to a new file, with the same encryption.</summary>
     /// <exception cref="IOException">The new file exists already, or cannot be written.</exception>
     public Task BackupAsync(string path, CancellationToken cancel = default) => Task.Run(() => Backup(path), cancel);
 
@@ -89,6 +98,18 @@ public sealed class OfflineCopy : IAsyncDisposable
     {
         lock (_lock) _closing ??= Task.Run(CloseAsync);
         return new ValueTask(_closing);
+    }
+
+    private static OfflineCopy Open(string path, HttpClient http, OfflineOptions options)
+    {
+        try
+        {
+            return new OfflineCopy(path, http, options);
+        }
+        catch (UnauthorizedAccessException failed)
+        {
+            throw new IOException($"{path} cannot be read or written. {failed.Message}", failed);
+        }
     }
 
     private static ulong NewRunId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
@@ -104,8 +125,9 @@ public sealed class OfflineCopy : IAsyncDisposable
 
     private OfflineBucket Load(string name)
     {
-        var rules = new BucketCopy(new BucketFile(_file, name), Device, NewRunId);
-        return new OfflineBucket(name, new GuardedCopy(rules, _lock), _endpoint, _json, _options);
+        var file = new BucketFile(_file, name);
+        var rules = new BucketCopy(file, Device, NewRunId);
+        return new OfflineBucket(name, new GuardedCopy(rules, _lock), _endpoint, _json, _options) { Indexes = file.Indexes };
     }
 
     private OfflineBucket Add(string name)
@@ -125,6 +147,7 @@ public sealed class OfflineCopy : IAsyncDisposable
         new BucketFile(_file, name).Delete();
         bucket.Copy.Close();
         _buckets.Remove(name);
+        _file.TryCompact();
         return bucket;
     }
 
@@ -137,14 +160,24 @@ public sealed class OfflineCopy : IAsyncDisposable
         }
     }
 
+    private void Compact()
+    {
+        lock (_lock)
+        {
+            if (_closing is null) _file.TryCompact();
+        }
+    }
+
     private async Task CloseAsync()
     {
+        await _compaction.DisposeAsync();
         foreach (var bucket in _buckets.Values)
         {
             await bucket.Loop.DisposeAsync();
             bucket.Copy.Close();
         }
 
+        _file.TryCompact();
         _file.Dispose();
     }
 }

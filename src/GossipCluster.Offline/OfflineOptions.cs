@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using GossipCluster.Client;
 using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Storage;
 
 namespace GossipCluster.Offline;
 
@@ -15,6 +16,13 @@ public sealed class OfflineOptions
     /// <summary>The name that operators see. A new file adds a random suffix, and keeps the result for good.</summary>
     /// <value>1 to 100 bytes of UTF-8, without control characters. Default: <c>device</c>.</value>
     public string DeviceName { get; init; } = "device";
+
+    /// <summary>Encrypts the file and its backups. An existing file is encrypted when it opens.</summary>
+    /// <value>32 random bytes, which you keep outside the file. Default: the file is not encrypted.</value>
+    public ReadOnlyMemory<byte>? EncryptionKey { get; init; }
+
+    /// <summary>If the file still has this key, it gets <see cref="EncryptionKey"/> when it opens.</summary>
+    public ReadOnlyMemory<byte>? PreviousEncryptionKey { get; init; }
 
     /// <summary>The source-generated contracts of your classes. A trimmed application needs them.</summary>
     public JsonSerializerContext? JsonContext { get; init; }
@@ -53,7 +61,9 @@ public sealed class OfflineOptions
     internal Uri AddressFor(HttpClient http)
     {
         var address = http.BaseAddress is { } root ? new Uri(root, Endpoint) : Endpoint;
-        return address is { IsAbsoluteUri: true, Scheme: "http" or "https" }
+
+        // The service discovery of Aspire chooses among schemes such as https+http.
+        return address.IsAbsoluteUri && address.Scheme.Split('+').All(scheme => scheme is "http" or "https")
             ? address
             : throw Invalid($"'{address}' is no HTTP address. Set the BaseAddress of the HttpClient, or an absolute {nameof(Endpoint)}.");
     }
@@ -65,6 +75,18 @@ public sealed class OfflineOptions
         if (LongPoll.TotalSeconds is < 1 or > 60) throw Invalid($"{nameof(LongPoll)} must be 1 to 60 seconds.");
         RequireTimer(RetryDelayMax, nameof(RetryDelayMax));
         RequireTimer(RequestTimeout, nameof(RequestTimeout));
+        RequireKey(EncryptionKey, nameof(EncryptionKey));
+        if (PreviousEncryptionKey is not { IsEmpty: false }) return;
+
+        RequireKey(PreviousEncryptionKey, nameof(PreviousEncryptionKey));
+        if (EncryptionKey is null) throw Invalid($"{nameof(PreviousEncryptionKey)} needs a new {nameof(EncryptionKey)}.");
+    }
+
+    /// <summary>An array that is null arrives as empty memory. So a key that was not found does not turn the encryption off.</summary>
+    private static void RequireKey(ReadOnlyMemory<byte>? key, string name)
+    {
+        if (key is { } given && (given.Length != FileKey.Bytes || !given.Span.ContainsAnyExcept((byte)0)))
+            throw Invalid($"{name} must have {FileKey.Bytes} random bytes, as from RandomNumberGenerator.GetBytes({FileKey.Bytes}).");
     }
 
     private static void RequireTimer(TimeSpan time, string name)

@@ -13,6 +13,7 @@ using GossipCluster.Benchmarks.Offline;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- pauses 1000000            the longest slice of long work: keys in a partition, elements in a key
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- idle                      CPU of an idle node
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- indexes                   bytes per entry; time added to a write
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- device-queries            queries in an offline copy beside All
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- akka-limit large 300      Akka.Cluster alone: profile, most members
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- application               start of a node in memory; a decision of the rate limiter
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- subscriptions --help      documents a second; bytes for each
@@ -97,6 +98,12 @@ if (args is ["akka-members", var profileOfMembers, var seed])
 if (args is ["akka-limit", var profile, var members])
 {
     await AkkaLimit.RunAsync(profile, int.Parse(members, CultureInfo.InvariantCulture), Console.Out);
+    return;
+}
+
+if (args is ["device-queries"])
+{
+    await DeviceQueryBenchmark.RunAsync();
     return;
 }
 

@@ -86,8 +86,8 @@ public sealed class OfflineCopyTests : DeviceTest
     }
 
     [Fact]
-    public void The_package_needs_only_the_client_and_SQLite() => Assert.Equal(
-        ["GossipCluster.Client", "Microsoft.Data.Sqlite", "SQLitePCLRaw.core"],
+    public void The_package_uses_no_assembly_but_the_client() => Assert.Equal(
+        ["GossipCluster.Client"],
         typeof(OfflineCopy).Assembly.GetReferencedAssemblies().Select(used => used.Name!)
             .Where(name => !name.StartsWith("System", StringComparison.Ordinal)).Order());
 }

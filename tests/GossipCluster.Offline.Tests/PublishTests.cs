@@ -25,7 +25,7 @@ public sealed class PublishTests : DeviceTest
         }
 
         var sqlite = XDocument.Load($"{Repository}/Directory.Packages.props").Descendants("PackageVersion")
-            .Single(package => (string?)package.Attribute("Include") == "Microsoft.Data.Sqlite");
+            .Single(package => (string?)package.Attribute("Include") == "SQLite3MC.PCLRaw.lib");
         await File.WriteAllTextAsync($"{Folder}/Device.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
@@ -40,7 +40,7 @@ public sealed class PublishTests : DeviceTest
               <ItemGroup>
                 <Compile Include="{Repository}/tests/GossipCluster.TestDevice/*.cs" />
                 <Reference Include="{typeof(OfflineCopy).Assembly.Location};{typeof(Client.DocumentType).Assembly.Location}" />
-                <PackageReference Include="Microsoft.Data.Sqlite" {sqlite.Attribute("Version")} />
+                <PackageReference Include="SQLite3MC.PCLRaw.lib" {sqlite.Attribute("Version")} />
                 <TrimmerRootAssembly Include="GossipCluster.Offline" />
               </ItemGroup>
             </Project>
@@ -52,6 +52,8 @@ public sealed class PublishTests : DeviceTest
 
         Assert.All(log.Where(line => line.Contains("warning IL", StringComparison.Ordinal)), line => Assert.Fail(line));
         Assert.Equal(TranslatedIndex.ReplaceLineEndings(string.Empty), output[0]);
+        Assert.Equal("receipt/2 3.5", output[^2]);
+        Assert.DoesNotContain("totals", await File.ReadAllTextAsync(PathOf(), Cancel), StringComparison.Ordinal);
         Assert.Equal("ring gift 3 condition-failed", output[^1]);
         Assert.Equal("""{"count":2}""", await StoredAsync("totals"));
     }

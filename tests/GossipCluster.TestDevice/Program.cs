@@ -1,4 +1,6 @@
 // A device for the tests that kill it, fill its disk, or compile it ahead of time. Arguments: the task, a folder, the server.
+using System.Security.Cryptography;
+using System.Text;
 using GossipCluster.Client;
 using GossipCluster.Offline;
 using GossipCluster.TestDevice;
@@ -6,9 +8,17 @@ using GossipCluster.TestDevice;
 var (task, folder) = (args[0], args[1]);
 using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(args[2]) };
 var options = new OfflineOptions { JsonContext = DeviceJson.Default, SyncsInBackground = task == "sell" };
-await (task switch { "sell" => SellOnAsync(), "fill" => FillAsync(), _ => TourAsync() });
+await (task switch { "sell" => SellOnAsync(), "fill" => FillAsync(), "rekey" => ChangeKeysAsync(), _ => TourAsync() });
 
 Task<OfflineCopy> OpenAsync() => OfflineCopy.OpenAsync(Path.Combine(folder, "till.db"), http, options);
+
+Task<OfflineCopy> OpenEncryptedAsync(string key, string previous) => OfflineCopy.OpenAsync(Path.Combine(folder, "till.db"), http, new()
+{
+    JsonContext = DeviceJson.Default,
+    SyncsInBackground = false,
+    EncryptionKey = SHA256.HashData(Encoding.UTF8.GetBytes(key)),
+    PreviousEncryptionKey = SHA256.HashData(Encoding.UTF8.GetBytes(previous)),
+});
 
 static async Task SellAsync(OfflineBucket shop, int count)
 {
@@ -27,7 +37,19 @@ async Task SellOnAsync()
 {
     await using var copy = await OpenAsync();
     await copy.Bucket("shop").SyncAsync();
+
+    // On Unix, this drops the locks that SQLite holds.
+    File.Copy(Path.Combine(folder, "till.db"), Path.Combine(folder, "copied.db"), overwrite: true);
     await SellAsync(copy.Bucket("shop"), count: 10_000);
+}
+
+async Task ChangeKeysAsync()
+{
+    for (var round = 0; round < 1_000; round++)
+    {
+        await using var copy = await (round % 2 == 0 ? OpenEncryptedAsync("a", previous: "b") : OpenEncryptedAsync("b", previous: "a"));
+        await SellAsync(copy.Bucket("shop"), count: 1);
+    }
 }
 
 async Task FillAsync()
@@ -80,9 +102,14 @@ async Task TourAsync()
         await offline.CreateAsync("taken", new Order());
     }
 
-    await using var copy = await OpenAsync();
-    await copy.SyncAsync();
+    await using var copy = await OpenEncryptedAsync("a", previous: "b");
     var shop = copy.Bucket("shop");
+    await shop.CreateAsync("receipt/1", new Receipt("ring", DayOfWeek.Monday, DateTime.UnixEpoch, [], 1.5m));
+    await copy.SyncAsync();
+    await shop.CreateAsync("receipt/2", new Receipt("ring", DayOfWeek.Monday, DateTime.UnixEpoch.AddDays(1), []));
+
+    var rings = shop.Query<Receipt>().Where(one => one.Note == "ring").OrderByDescending(one => one.Paid);
+    Console.WriteLine(string.Join(' ', (await rings.FirstOrDefaultAsync())?.Key, await rings.SumAsync(one => one.Total)));
     var read = shop.All<Order>("cart").Single();
     Console.WriteLine(string.Join(' ', read.Note, read.Tags[0], read.Items[task], shop.FailedChanges()[0].Error));
 }

@@ -18,7 +18,10 @@ public sealed partial class DocumentType
     public DocumentQuery<T> Query<T>(string bucket)
     {
         ArgumentException.ThrowIfNullOrEmpty(bucket);
-        return new DocumentQuery<T>(_client, new DataKey(_name, bucket, Key: null), new QueryExpressions(typeof(T), _json), new());
+        return new DocumentQuery<T>(Start, bucket, new QueryExpressions(typeof(T), _json), new());
+
+        QueryRun Start(QueryExpressions query, QueryOptions options, bool showsPartial) =>
+            new(_client, new DataKey(_name, bucket, Key: null), query, options) { ShowsPartial = showsPartial };
     }
 
     /// <summary>Indexes a member in all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>

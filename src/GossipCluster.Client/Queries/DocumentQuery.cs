@@ -9,21 +9,21 @@ namespace GossipCluster.Client;
 
 /// <summary>A query for the documents of one class in one bucket. It is immutable, so one query can give both a page and a count.</summary>
 /// <remarks>
-/// The cluster runs all of it. So a method that returns results throws <see cref="NotSupportedException"/> if an expression cannot be
-/// translated, and <see cref="GossipClusterException"/> if no index fits. Both messages have the cure.
+/// The cluster or the offline copy runs all of it. So a method that returns results throws <see cref="NotSupportedException"/> if an
+/// expression cannot be translated, and <see cref="GossipClusterException"/> if no index of the cluster fits. Both messages have the cure.
 /// </remarks>
 public sealed class DocumentQuery<T>
 {
     private const int PageSizeMax = 1_000;
 
-    private readonly IGossipCluster _client;
-    private readonly DataKey _bucket;
+    private readonly StartQuery _start;
+    private readonly string _bucket;
     private readonly QueryExpressions _query;
     private readonly QueryOptions _options;
 
-    internal DocumentQuery(IGossipCluster client, DataKey bucket, QueryExpressions query, QueryOptions options)
+    internal DocumentQuery(StartQuery start, string bucket, QueryExpressions query, QueryOptions options)
     {
-        _client = client;
+        _start = start;
         _bucket = bucket;
         _query = query;
         _options = options;
@@ -58,7 +58,7 @@ public sealed class DocumentQuery<T>
     public DocumentQuery<T> With(QueryOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new DocumentQuery<T>(_client, _bucket, _query, options);
+        return new DocumentQuery<T>(_start, _bucket, _query, options);
     }
 
     /// <summary>Returns a page that is full, or the last one.</summary>
@@ -83,10 +83,10 @@ public sealed class DocumentQuery<T>
     public async Task<Found<T>?> FirstOrDefaultAsync(CancellationToken cancel = default) =>
         await Pages(new IndexQuery { PageSize = 1 }).AllAsync(cancel).FirstOrDefaultAsync(cancel);
 
-    /// <summary>Counts the results in the cluster.</summary>
+    /// <summary>Counts the results.</summary>
     public Task<long> CountAsync(CancellationToken cancel = default) => TotalAsync<long>(sum: null, cancel);
 
-    /// <summary>Adds up a member of the results in the cluster. Null counts as 0.</summary>
+    /// <summary>Adds up a member of the results. Null counts as 0.</summary>
     /// <exception cref="OverflowException">The type of the result cannot hold the sum.</exception>
     public Task<long> SumAsync(Expression<Func<T, long?>> member, CancellationToken cancel = default) =>
         TotalAsync<long>(member ?? throw new ArgumentNullException(nameof(member)), cancel);
@@ -95,7 +95,7 @@ public sealed class DocumentQuery<T>
     public Task<decimal> SumAsync(Expression<Func<T, decimal?>> member, CancellationToken cancel = default) =>
         TotalAsync<decimal>(member ?? throw new ArgumentNullException(nameof(member)), cancel);
 
-    /// <summary>Adds up a member of the results in the cluster, as decimal numbers, so 0.1 and 0.2 give 0.3. Null counts as 0.</summary>
+    /// <summary>Adds up a member of the results, as decimal numbers, so 0.1 and 0.2 give 0.3. Null counts as 0.</summary>
     public Task<double> SumAsync(Expression<Func<T, double?>> member, CancellationToken cancel = default) =>
         TotalAsync<double>(member ?? throw new ArgumentNullException(nameof(member)), cancel);
 
@@ -108,21 +108,21 @@ public sealed class DocumentQuery<T>
     private DocumentQuery<T> Then(SortExpression part) =>
         _query.Order is [{ Member: null }] ? this : With(_query with { Order = _query.Order.Add(part) });
 
-    private DocumentQuery<T> With(QueryExpressions query) => new(_client, _bucket, query, _options);
+    private DocumentQuery<T> With(QueryExpressions query) => new(_start, _bucket, query, _options);
 
     private Task<TNumber> TotalAsync<TNumber>(LambdaExpression? sum, CancellationToken cancel)
         where TNumber : INumber<TNumber> =>
-        new QueryRun(_client, _bucket, _query with { Sum = sum }, _options).TotalAsync<TNumber>(cancel);
+        _start(_query with { Sum = sum }, _options, showsPartial: false).TotalAsync<TNumber>(cancel);
 
     private QueryPages<T> Pages(IndexQuery first, bool showsPartial = false)
     {
-        var run = new QueryRun(_client, _bucket, _query, _options) { ShowsPartial = showsPartial };
+        var run = _start(_query, _options, showsPartial);
         return new QueryPages<T>(first, run.FetchAsync, Parse);
     }
 
     private T Parse(Found<JsonElement> found)
     {
-        var place = $"{_bucket.Bucket}/{found.Key}";
+        var place = $"{_bucket}/{found.Key}";
         _query.Scope.RequirePlausible(found.Value, place);
         return _query.Json.Read<T>(found.Value, place);
     }

@@ -6,7 +6,7 @@ using System.Text.Json.Nodes;
 namespace GossipCluster.Client.Queries;
 
 /// <summary>The requests of one run of a <see cref="DocumentQuery{T}"/>.</summary>
-internal sealed class QueryRun
+internal sealed class QueryRun : IQueryRun
 {
     private readonly IGossipCluster _client;
     private readonly DataKey _bucket;

@@ -38,13 +38,13 @@ internal sealed partial class BucketCopy
     }
 
     /// <summary>The next request. Replies to earlier ones are ignored from now on.</summary>
-    public SyncRequest NextRequest(int waitSeconds = 0, bool uploads = true)
+    public SyncRequest NextRequest(int waitSeconds = 0, bool uploads = true, int uploadBytesMax = SyncRequest.BytesMax)
     {
         var changes = uploads && KnowsBucket ? OldestChanges() : [];
         var questions = _openRanges.DefaultIfEmpty(string.Empty).Take(_rules.RangesMax)
             .Select(prefix => _confirmed.QuestionFor(prefix, _rules.ListedTagsMax));
 
-        var sent = _changeBudget.Take(changes);
+        var sent = _changeBudget.Take(changes, uploadBytesMax);
         var asked = _rangeBudget.Take(questions);
         _unsendableId = null;
         _newest = new SyncRequest(_device, _state.Mark, _state.Revision, _state.Epoch, sent, asked, IsSettled ? waitSeconds : 0);

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
@@ -33,12 +34,16 @@ internal sealed class DocumentView
     /// <summary>The ids of the changes that store the whole document, in order. That includes the creations.</summary>
     public List<long> Puts { get; } = [];
 
+    /// <summary>The document as the last query has seen it; null if it may have changed since.</summary>
+    public JsonElement? Searched { get; set; }
+
     /// <summary>Adds a step of the newest change.</summary>
     public void Add(long id, Step step)
     {
         _blocks.TryAdd(id / BlockIdsMax, new Block());
         _blocks[id / BlockIdsMax].Add(id, step);
         _stepCount++;
+        Searched = null;
         if (step.Kind == StepKind.Create) Creations.Add(id);
         if (step.Kind is StepKind.Create or StepKind.Put || step.StoresWhole) Puts.Add(id);
         if (step.Kind == StepKind.Number) _numberings = [.. _numberings ?? [], id];
@@ -73,6 +78,7 @@ internal sealed class DocumentView
         _isCached = false;
         _cached = null;
         _origins = null;
+        Searched = null;
     }
 
     /// <summary>The document with all steps. A caller that changes it must undo that.</summary>

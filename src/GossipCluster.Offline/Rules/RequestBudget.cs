@@ -8,14 +8,14 @@ internal sealed class RequestBudget<T>(Func<T, byte[]> write)
     private int _bytesMax = SyncRequest.BytesMax;
 
     /// <summary>The first items that fit, but at least one.</summary>
-    public List<T> Take(IEnumerable<T> items)
+    public List<T> Take(IEnumerable<T> items, int bytesMax = SyncRequest.BytesMax)
     {
         List<T> taken = [];
         var bytes = 0;
         foreach (var item in items)
         {
             bytes += write(item).Length;
-            if (bytes > _bytesMax && taken.Count > 0) break;
+            if (bytes > Math.Min(_bytesMax, bytesMax) && taken.Count > 0) break;
             taken.Add(item);
         }
 

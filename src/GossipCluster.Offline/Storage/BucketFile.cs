@@ -5,13 +5,14 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
-using Microsoft.Data.Sqlite;
 
 namespace GossipCluster.Offline.Storage;
 
 /// <summary>The rows of one bucket. Each has a checksum, because SQLite does not notice a wrong digit inside a value.</summary>
 internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 {
+    public BucketIndexes Indexes { get; } = new(file, bucket);
+
     public BucketWrite Load()
     {
         var all = new BucketWrite(LoadState());
@@ -33,10 +34,12 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
             "INSERT INTO buckets VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET json = ?2, checksum = ?3", bucket, state, ChecksumOf(state));
         foreach (var (id, change) in write.Changes) Store(id, change);
         foreach (var (key, document) in write.Documents) Store(key, document);
+        Indexes.Update(write.Documents);
     });
 
     public void Delete() => file.InTransaction(() =>
     {
+        Indexes.Delete();
         file.Execute("UPDATE device SET removed_start = max(removed_start, ?1)", LoadState().Start);
         foreach (var table in (string[])["buckets", "changes", "documents"]) file.Execute($"DELETE FROM {table} WHERE bucket = ?1", bucket);
     });
@@ -46,7 +49,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
     private static long ChecksumOf(TaggedDocument document) => ChecksumOf($"{document.Key}{document.Tag:x16}{document.Json}");
 
     /// <summary>A damaged document counts as missing, so the next sync downloads it again.</summary>
-    private static TaggedDocument? IntactDocumentOf(SqliteDataReader row)
+    private static TaggedDocument? IntactDocumentOf(SqliteStatement row)
     {
         var document = new TaggedDocument(row.GetString(0), (ulong)row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2));
         if (ChecksumOf(document) != row.GetInt64(3)) return null;
@@ -61,7 +64,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
     {
         return file.Query($"SELECT json, checksum FROM {table} WHERE bucket = ?1", Parse, bucket);
 
-        T Parse(SqliteDataReader row)
+        T Parse(SqliteStatement row)
         {
             var json = row.GetString(0);
             if (ChecksumOf(json) != row.GetInt64(1)) throw file.Damaged($"a row of the table '{table}' has a wrong checksum");
@@ -71,8 +74,6 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 
     private void Store(long id, Change? change)
     {
-        if (change?.Steps.Any(step => step.IsExtended) == true) file.AllowExtendedSteps();
-
         var json = change is null ? null : JsonSerializer.Serialize(change, StoredJson.Rows.Change);
         if (json is null) file.Execute("DELETE FROM changes WHERE bucket = ?1 AND id = ?2", bucket, id);
         else file.Execute("REPLACE INTO changes VALUES (?1, ?2, ?3, ?4)", bucket, id, json, ChecksumOf(json));
@@ -80,7 +81,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 
     private void Store(string key, TaggedDocument? document)
     {
-        const string Replace = "REPLACE INTO documents VALUES (?1, ?2, ?3, ?4, ?5)";
+        const string Replace = "REPLACE INTO documents (bucket, key, tag, json, checksum) VALUES (?1, ?2, ?3, ?4, ?5)";
         if (document is null) file.Execute("DELETE FROM documents WHERE bucket = ?1 AND key = ?2", bucket, key);
         else file.Execute(Replace, bucket, key, (long)document.Tag, document.Json, ChecksumOf(document));
     }

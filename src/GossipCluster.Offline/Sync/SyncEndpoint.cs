@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Headers;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Offline.Sync;
 
@@ -14,28 +15,101 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
     // The progress of an upload cannot be seen, so it gets the time that a link of 16 kbit/s needs.
     private const int UploadBytesPerSecondMin = 2_000;
 
+    // A server answers a poll at most this much after its wait.
+    private static readonly TimeSpan PollDelayMax = TimeSpan.FromSeconds(2);
+
     private readonly Uri _address = options.AddressFor(http);
+    private readonly VersionChoice _versions = new(http, options.AddressFor(http), options.Clock);
 
     /// <exception cref="GossipClusterException">There is no reply. The cause can be a <see cref="TimeoutException"/>.</exception>
-    public async Task<SyncReply> SendAsync(string bucket, SyncRequest request, CancellationToken cancel)
+    public async Task<SyncReply> SendAsync(string bucket, SyncRequest request, UploadPace pace, CancellationToken cancel)
+    {
+        var body = RequestJson.Write(request);
+        var wait = TimeSpan.FromSeconds(request.WaitSeconds);
+        var extraTime = ExtraTimeFor(request, body.Length);
+        using var message = MessageOf(bucket, body, _versions.For(isLong: extraTime > TimeSpan.Zero));
+        var started = options.Clock.GetTimestamp();
+        try
+        {
+            var reply = await ReplyToAsync(message, request, options.RequestTimeout + wait + extraTime, cancel);
+            if (request.Changes.Count > 0) pace.Passed(body.Length, options.Clock.GetElapsedTime(started));
+            return reply;
+        }
+        catch (OperationCanceledException) when (cancel.IsCancellationRequested)
+        {
+            // The upload that has ended an overdue poll must not wait on the same connection again.
+            if (options.Clock.GetElapsedTime(started) > wait + PollDelayMax) _versions.NoteSilence(message.Version);
+            throw;
+        }
+        catch (Exception failed) when (MayRejectVersion(failed) && _versions.IsFallback(message.Version))
+        {
+            _versions.NoteRejection();
+            return await SendAsync(bucket, request, pace, cancel);
+        }
+        catch (Exception failed)
+        {
+            pace.Failed();
+            if (MayBeSilence(failed)) _versions.NoteSilence(message.Version);
+            throw;
+        }
+    }
+
+    /// <summary>A handler of the application reports its timeout with an exception of its own.</summary>
+    private static bool MayBeSilence(Exception failed) => failed is (not GossipClusterException) or { InnerException: TimeoutException };
+
+    private static bool MayRejectVersion(Exception failed) =>
+        failed is GossipClusterException { Title: null, Status: HttpStatusCode.BadRequest or HttpStatusCode.HttpVersionNotSupported }
+        || failed.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse };
+
+    /// <summary>A client that follows the status 301, 302 or 303 sends a GET without the body. Its answer would hide the cause.</summary>
+    private static void RequireNoRedirect(HttpResponseMessage response)
+    {
+        var target = response.RequestMessage is { } last && last.Method == HttpMethod.Get ? last.RequestUri : null;
+        if ((int)response.StatusCode is >= 300 and < 400) target = response.Headers.Location;
+        if (target is null) return;
+
+        // The query of a sign-in page can have secrets.
+        var place = target.GetComponents(UriComponents.SerializationInfoString, UriFormat.UriEscaped).Split('?')[0];
+        var sentence = $"The sync was redirected to {place}. If the endpoint has moved, use its new address. "
+            + "If that is a sign-in page, sign in.";
+        throw new GossipClusterException(Failure.Refused, sentence) { Title = "redirected" };
+    }
+
+    private static async Task<GossipClusterException> FailureOfAsync(HttpResponseMessage response, CancellationToken cancel)
+    {
+        await response.Content.LoadIntoBufferAsync(ReplyBytesMax, cancel);
+        var failure = (int)response.StatusCode >= 500 ? Failure.Unavailable : Failure.Refused;
+        var problem = await Problem.OfAsync(response, cancel);
+        return new GossipClusterException(failure, response.StatusCode, problem, response.Headers.RetryAfter?.Delta);
+    }
+
+    /// <summary>Several changes get none, because they are sized for the link, and can be sent in smaller parts.</summary>
+    private TimeSpan ExtraTimeFor(SyncRequest request, int bytes)
+    {
+        var time = TimeSpan.FromSeconds(bytes / UploadBytesPerSecondMin);
+        return request.Changes.Count <= 1 && time > options.RequestTimeout / 2 ? time : TimeSpan.Zero;
+    }
+
+    private HttpRequestMessage MessageOf(string bucket, byte[] body, Version version)
     {
         var separator = _address.Query.Length == 0 ? '?' : '&';
         var address = $"{_address.GetLeftPart(UriPartial.Query)}{separator}bucket={Uri.EscapeDataString(bucket)}";
-        var body = RequestJson.Write(request);
-        using var message = new HttpRequestMessage(HttpMethod.Post, address) { Content = new ByteArrayContent(body) };
-        message.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
+        return new HttpRequestMessage(HttpMethod.Post, address)
+        {
+            Content = new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } },
+            Version = version,
+            VersionPolicy = http.DefaultVersionPolicy,
+        };
+    }
 
-        // Each upload aborts a long poll. With HTTP/1.1 that closes the connection, and the next one costs a TLS handshake.
-        var prefersHttp2 = _address.Scheme == Uri.UriSchemeHttps && http.DefaultVersionPolicy == HttpVersionPolicy.RequestVersionOrLower;
-        message.Version = prefersHttp2 ? HttpVersion.Version20 : http.DefaultRequestVersion;
-        message.VersionPolicy = http.DefaultVersionPolicy;
-
-        var extraTime = TimeSpan.FromSeconds(request.WaitSeconds + (body.Length / UploadBytesPerSecondMin));
-        using var silence = new CancellationTokenSource(options.RequestTimeout + extraTime, options.Clock);
+    private async Task<SyncReply> ReplyToAsync(HttpRequestMessage message, SyncRequest request, TimeSpan timeout, CancellationToken cancel)
+    {
+        using var silence = new CancellationTokenSource(timeout, options.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, silence.Token);
         try
         {
             using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, either.Token);
+            RequireNoRedirect(response);
             if (!response.IsSuccessStatusCode) throw await FailureOfAsync(response, either.Token);
 
             var reply = ReplyJson.Read(await ReadAsync(response.Content, silence, either.Token));
@@ -47,14 +121,6 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
             var cause = failed is OperationCanceledException ? new TimeoutException("The request has timed out.", failed) : failed;
             throw new GossipClusterException(Failure.NoAnswer, $"No reply from {_address.Authority}: {cause.Message}", cause);
         }
-    }
-
-    private static async Task<GossipClusterException> FailureOfAsync(HttpResponseMessage response, CancellationToken cancel)
-    {
-        await response.Content.LoadIntoBufferAsync(ReplyBytesMax, cancel);
-        var failure = (int)response.StatusCode >= 500 ? Failure.Unavailable : Failure.Refused;
-        var problem = await Problem.OfAsync(response, cancel);
-        return new GossipClusterException(failure, response.StatusCode, problem, response.Headers.RetryAfter?.Delta);
     }
 
     /// <summary>A download may take any time on a slow link, as long as bytes keep arriving.</summary>

@@ -7,6 +7,10 @@ namespace GossipCluster.Offline.Sync;
 /// <summary>Carries a request of one bucket to the endpoint, and its reply back to the rules.</summary>
 internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint endpoint, TimeProvider clock, Action<Received> report)
 {
+    private readonly UploadPace _pace = new();
+
+    public int UploadBytesMax => _pace.BytesMax;
+
     /// <summary>Returns false if the reply has no document, outcome or sums.</summary>
     public async Task<bool> RunAsync(SyncRequest request, CancellationToken cancel)
     {
@@ -21,7 +25,7 @@ internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint
     {
         try
         {
-            return await endpoint.SendAsync(bucket, request, cancel);
+            return await endpoint.SendAsync(bucket, request, _pace, cancel);
         }
         catch (Exception failed) when (request.WaitSeconds == 0)
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Runtime.ExceptionServices;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
 
@@ -14,7 +15,7 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
     private const int StallsMax = 1_000;
     private static readonly TimeSpan StallPause = TimeSpan.FromMilliseconds(100);
 
-    private GossipClusterException? _uploadError;
+    private Exception? _uploadError;
     private int _rateWaitsLeft = RateWaitsMax;
     private int _stalls;
 
@@ -28,21 +29,24 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
         var isDone = false;
         while (!isDone)
         {
-            var request = copy.Use(rules => rules.NextRequest(uploads: _uploadError is null));
+            var request = copy.Use(rules => rules.NextRequest(uploads: _uploadError is null, uploadBytesMax: exchange.UploadBytesMax));
             if (!await TrySendAsync(request, cancel)) continue;
 
             var isUploading = _uploadError is null && copy.Use(rules => rules.HasOutboxUpTo(lastId));
             isDone = !isUploading && !copy.Use(rules => rules.IsComparing);
         }
 
-        if (_uploadError is not null) throw _uploadError;
+        if (_uploadError is not null) ExceptionDispatchInfo.Throw(_uploadError);
         copy.NoteConnection(isOnline: true, error: null);
     }
 
-    /// <summary>A slow link times out, a proxy can end the connection of a large request, and a server can lack room for it.</summary>
-    private static bool MayPassIfSmaller(GossipClusterException failed) =>
-        failed.InnerException is TimeoutException or HttpRequestException { InnerException: IOException }
-        || failed.Status is not (null or HttpStatusCode.Unauthorized or HttpStatusCode.Conflict);
+    /// <summary>Links, proxies and the application's handlers reject a large request in many ways. Few failures rule that out.</summary>
+    private static bool MayPassIfSmaller(Exception failed) =>
+        failed is not GossipClusterException { Status: HttpStatusCode.Unauthorized or HttpStatusCode.Conflict }
+        && failed.InnerException is not HttpRequestException
+        {
+            HttpRequestError: HttpRequestError.NameResolutionError or HttpRequestError.ConnectionError,
+        };
 
     /// <summary>Returns false after a failure that the round can go on from.</summary>
     private async Task<bool> TrySendAsync(SyncRequest request, CancellationToken cancel)
@@ -70,7 +74,7 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
             if (!copy.Use(rules => rules.FallBack()))
                 _uploadError = failed.Saying($"A decimal increment waits until the server takes extended steps. {failed.Sentence}");
         }
-        catch (GossipClusterException failed) when (MayPassIfSmaller(failed))
+        catch (Exception failed) when (!cancel.IsCancellationRequested && MayPassIfSmaller(failed))
         {
             copy.Use(rules => rules.Shrink(request));
             if (request.Changes.Count == 0) throw;

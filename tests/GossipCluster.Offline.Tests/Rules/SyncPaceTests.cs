@@ -14,6 +14,22 @@ public sealed class SyncPaceTests
         Assert.Equal(0.25, _pace.Failed(null, jitter: 0).TotalSeconds);
     }
 
+    [Fact]
+    public void Polls_stay_below_a_timeout_and_grow_again_when_it_is_gone()
+    {
+        var cuts = 0;
+        for (var poll = 0; poll < 100; poll++)
+        {
+            if (_pace.WaitSeconds >= 10) cuts++;
+            if (_pace.WaitSeconds >= 10) _pace.PollWasCut();
+            else _pace.PollEnded();
+        }
+
+        Assert.Equal((3, 9), (cuts, _pace.WaitSeconds));
+        for (var poll = 0; poll < 30; poll++) _pace.PollEnded();
+        Assert.Equal(25, _pace.WaitSeconds);
+    }
+
     [Theory]
     [InlineData(60, 60.5)]
     [InlineData(int.MaxValue, 600.5)]

@@ -2,7 +2,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Offline.Tests.Storage;
 
-public sealed class DeviceProcessTests : DeviceTest
+public sealed class DeviceProcessTests : FileTest
 {
     private static readonly string Program = typeof(Totals).Assembly.Location;
 
@@ -35,6 +35,37 @@ public sealed class DeviceProcessTests : DeviceTest
         Assert.InRange(orders.Count - confirmed.Count, 0, kills);
         Assert.Equal(orders.Count, CountIn(shop));
         Assert.Empty(shop.FailedChanges());
+    }
+
+    [Slow]
+    [Fact]
+    public async Task A_device_that_is_killed_while_it_changes_its_key_loses_no_sale()
+    {
+        HashSet<string> confirmed = [];
+        for (var kill = 0; kill < (LongTests.AreOn ? 20 : 2); kill++)
+        {
+            using var device = Launch("dotnet", Program, "rekey", Folder, Url);
+            try
+            {
+                confirmed.Add((await device.StandardOutput.ReadLineAsync(Cancel))!);
+
+                // The pause only varies the step at which the device dies.
+                await Task.Delay(3 + (2 * kill), Cancel);
+            }
+            finally
+            {
+                device.Kill();
+            }
+
+            while (await device.StandardOutput.ReadLineAsync(Cancel) is { } key) confirmed.Add(key);
+            await device.WaitForExitAsync(Cancel);
+            Assert.False(FolderHas("order-"));
+        }
+
+        var shop = await StartSyncedAsync(options: Keyed("a", previous: "b"));
+
+        Assert.Superset(confirmed, shop.Keys("order-").ToHashSet());
+        Assert.Equal(shop.Keys("order-").Count, CountIn(shop));
     }
 
     [Fact]

@@ -70,5 +70,28 @@ public sealed class OfflineExampleTests
         }
     }
 
+    [Theory]
+    [InlineData("offline-file")]
+    [InlineData("offline-queries")]
+    public async Task An_example_without_a_server_prints_what_its_comments_say(string name)
+    {
+        LongTests.Require();
+        using var ports = PortRange.Take();
+        var page = Page.Of($"docs/develop/{name}.md");
+        var program = page.BlocksIn("csharp")[0].Replace(UrlOf(5000), UrlOf(ports.First), StringComparison.Ordinal);
+        var printing = program.Split('\n').Where(line => line.Contains("Console.WriteLine", StringComparison.Ordinal));
+        var folder = Directory.CreateTempSubdirectory("gossip-example-");
+        try
+        {
+            var output = await Command.SucceedAsync(["dotnet", .. CSharpExample.Build(page, program, name)], folder.FullName);
+
+            Assert.Equal(printing.Select(line => line.Split("// ")[1]), output.TrimEnd().Split(Environment.NewLine));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+    }
+
     private static string UrlOf(int port) => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{port}");
 }

@@ -1,0 +1,66 @@
+using System.Numerics;
+using System.Text.Json;
+using GossipCluster.Client;
+using GossipCluster.Client.Queries;
+using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Sync;
+
+namespace GossipCluster.Offline.Queries;
+
+/// <summary>One run of a <see cref="DocumentQuery{T}"/> in the file of a device.</summary>
+internal sealed class DeviceQueryRun(
+    GuardedCopy copy, IBucketIndexes indexes, QueryExpressions query, QueryOptions options, bool showsPartial) : IQueryRun
+{
+    private readonly Search _search = query.Translate(used: []);
+
+    public async Task<QueryPage<JsonElement>> FetchAsync(IndexQuery page, CancellationToken cancel)
+    {
+        var order = new ResultOrder(_search);
+        var (found, isPartial) = await RunAsync(search => search.Page(order, page.PageSize, page.After), cancel).ConfigureAwait(false);
+        return found with { IsPartial = isPartial };
+    }
+
+    public async Task<TNumber> TotalAsync<TNumber>(CancellationToken cancel)
+        where TNumber : INumber<TNumber>
+    {
+        var (total, _) = await RunAsync(TotalOf, cancel).ConfigureAwait(false);
+        return total;
+
+        TNumber TotalOf(BucketSearch search)
+        {
+            if (_search.Sum is not { } pointer) return TNumber.CreateChecked(search.AllMatches().Count());
+
+            var sum = new ExactSum(pointer, _search.Defaults.GetValueOrDefault(pointer));
+            foreach (var match in search.AllMatches()) sum.Add(match);
+            return sum.To<TNumber>();
+        }
+    }
+
+    private Task<(T, bool IsPartial)> RunAsync<T>(Func<BucketSearch, T> read, CancellationToken cancel) =>
+        Task.Run(() => Run(read, cancel), cancel);
+
+    private (T, bool IsPartial) Run<T>(Func<BucketSearch, T> read, CancellationToken cancel)
+    {
+        var filter = Filter.Of(Condition.AllOf(_search.Where, _search.Scope));
+        var (result, stats, tooLarge) = copy.Use(rules =>
+        {
+            var search = new BucketSearch(rules, indexes, filter, cancel);
+            var found = read(search);
+            var ofClass = indexes.TooLargeKeys().Where(key => key.StartsWith(query.Scope.KeyPrefix, StringComparison.Ordinal));
+            return (found, search.Stats, ofClass.FirstOrDefault(rules.IsTooLarge));
+        });
+
+        options.OnStats?.Invoke(stats);
+        if (tooLarge is not null) ReportPartial(tooLarge);
+        return (result, tooLarge is not null);
+    }
+
+    private void ReportPartial(string key)
+    {
+        options.OnPartial?.Invoke();
+        if (showsPartial || options.OnPartial is not null) return;
+
+        var failure = Refusal.DocumentTooLarge(key).ToException();
+        throw failure.Saying($"{failure.Sentence} The result may lack it. Accept such results with QueryOptions.OnPartial.");
+    }
+}

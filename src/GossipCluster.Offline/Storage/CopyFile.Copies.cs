@@ -1,0 +1,90 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+
+namespace GossipCluster.Offline.Storage;
+
+/// <content>Backups, and the copies that replace the file to encrypt or compact it.</content>
+internal sealed partial class CopyFile
+{
+    private string ReplacementPath => $"{_path}-new";
+
+    /// <summary>False for a file of version 0.5, which keeps its free pages with their old contents.</summary>
+    private bool Shrinks => NumberOf("PRAGMA auto_vacuum") != 0;
+
+    /// <summary>Writes a backup that has the same key.</summary>
+    public void CopyTo(string path)
+    {
+        // A crash must not leave a part of a backup under the final name.
+        var partial = $"{Path.GetFullPath(path)}.{Guid.NewGuid():N}.partial";
+        try
+        {
+            WriteCopy(partial, _key);
+            File.Move(partial, path);
+        }
+        finally
+        {
+            File.Delete(partial);
+        }
+    }
+
+    /// <summary>Gives the file this key, unless it has it already.</summary>
+    public void Encrypt(FileKey key)
+    {
+        if (key != _key) Rewrite(key);
+    }
+
+    /// <summary>Rewrites the file if it may have fragments of deleted rows. After a failure, the next call tries again.</summary>
+    /// <remarks>SQLite overwrites a deleted row, but not what it has left behind when it moved the row between pages.</remarks>
+    public void TryCompact()
+    {
+        try
+        {
+            if (!Shrinks || NumberOf("SELECT has_deletions FROM device") != 0) Rewrite(_key);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            // A device must keep working if its disk has no room for a second file.
+            Trace.TraceWarning($"{_path} was not compacted: {failed.Message}");
+        }
+    }
+
+    /// <summary>A crash leaves the old file or the new one, and both are complete.</summary>
+    private void Rewrite(FileKey? key)
+    {
+        try
+        {
+            WriteCopy(ReplacementPath, key);
+            Disconnect();
+            File.Delete($"{_path}-journal");
+            File.Move(ReplacementPath, _path, overwrite: true);
+            _key = key;
+        }
+        finally
+        {
+            DeleteReplacement();
+        }
+
+        // This always writes. SQLite flushes the folder for its first journal, which also makes the move durable.
+        InTransaction(() => Execute($"UPDATE device SET has_deletions = 0; PRAGMA application_id = {ApplicationId}"));
+    }
+
+    private void WriteCopy(string path, FileKey? key)
+    {
+        var creation = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows()) creation.UnixCreateMode = File.GetUnixFileMode(_path);
+        File.Open(path, creation).Dispose();
+
+        if (!Shrinks) Execute(MakeShrinking);
+        Database.CopyInto(path, key);
+        if (FileKey.OfFile(path, key) != key) throw new CryptographicException("The library sqlite3mc of this application cannot encrypt.");
+
+        using var written = File.OpenWrite(path);
+        written.Flush(flushToDisk: true);
+    }
+
+    private void DeleteReplacement()
+    {
+        File.Delete(ReplacementPath);
+        File.Delete($"{ReplacementPath}-journal");
+    }
+}
