@@ -77,5 +77,5 @@ public sealed partial class OfflineBucket
         ? throw Refusal.DocumentTooLarge(key).ToException()
         : rules.Read(key));
 
-    private T Parse<T>(string key, string text) => _json.Read<T>(JsonElement.Parse(text), $"{Name}/{key}");
+    internal T Parse<T>(string key, string text) => _json.Read<T>(JsonElement.Parse(text), $"{Name}/{key}");
 }

@@ -73,7 +73,7 @@ public sealed partial class OfflineBucket
     {
         ArgumentNullException.ThrowIfNull(edit);
         T? edited = null;
-        var write = TypedWrite.Edit(Name, key, initial, document => edited = edit(document), mode, _json);
+        var write = TypedWrite.Edit(Name, key, initial, document => edited = edit(document), mode, _json, HandlesConflictsOf<T>());
         await CommitAsync([write with { FitTo = FitUnlessMissing }], cancel);
         return edited;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.Client;
 using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Rules.Recovery;
 using GossipCluster.Offline.Sync;
 
 namespace GossipCluster.Offline;
@@ -15,6 +16,7 @@ public sealed partial class OfflineBucket
 {
     private readonly DocumentJson _json;
     private readonly OfflineOptions _options;
+    private readonly FailureResolver _resolver;
     private OfflineStatus _reported;
     private int _statusReportsDue;
 
@@ -23,9 +25,10 @@ public sealed partial class OfflineBucket
         _json = json;
         _options = options;
         _reported = copy.Status;
+        _resolver = new FailureResolver(name, copy, options.Clock);
         Name = name;
         Copy = copy;
-        Loop = new SyncLoop(copy, new SyncExchange(name, copy, endpoint, options.Clock, Report), options, ReportStatus);
+        Loop = new SyncLoop(copy, new SyncExchange(name, copy, endpoint, options.Clock, ResolveAndReport), options, ReportStatus);
     }
 
     /// <summary>Raised after a write, a download, or the outcome of a change.</summary>
@@ -55,9 +58,11 @@ public sealed partial class OfflineBucket
     /// <summary>Starts a sync without waiting for it, for example when the network is back. Errors go to <see cref="Status"/>.</summary>
     public void StartSync() => _ = Loop.SyncAsync();
 
-    /// <summary>The changes that have no outcome yet, oldest first.</summary>
-    public IReadOnlyList<StoredChange> WaitingChanges() =>
-        Copy.Use(rules => rules.Waiting.Select(change => new StoredChange(this, change)).ToList());
+    /// <summary>The changes that have no outcome yet, oldest first. That includes those that a restored cluster lacks.</summary>
+    public IReadOnlyList<StoredChange> WaitingChanges() => Copy.Use(rules => rules.Stored.Unprocessed
+        .Where(change => !KeptChange.IsRefusal(change))
+        .Select(change => new StoredChange(this, change))
+        .ToList());
 
     /// <summary>Gives up a waiting change. The next sync refuses it, unless an earlier attempt has reached the cluster.</summary>
     /// <returns>False if the change has an outcome, or is already going to be refused.</returns>
@@ -96,7 +101,7 @@ public sealed partial class OfflineBucket
         return WriteAsync((rules, now) => rules.Repeat(id, now), cancel);
     }
 
-    /// <summary>Lets the sync go on after a <see cref="OfflineStatus.Reset"/>. It then replaces the local documents.</summary>
+    /// <summary>Lets the sync go on after a <see cref="OfflineStatus.Reset"/>. It then saves and replaces the local documents.</summary>
     /// <remarks>After <see cref="ResetCause.MarkLost"/>, all waiting changes become uncertain. Without a reset, nothing happens.</remarks>
     public async Task AcceptResetAsync(CancellationToken cancel = default)
     {
@@ -125,11 +130,23 @@ public sealed partial class OfflineBucket
         return change.Bucket == this ? change.Id : throw new ArgumentException("The change is of another bucket or copy.", nameof(change));
     }
 
+    private void ResolveAndReport(Received received)
+    {
+        RaiseFor(_resolver.HoldBack(received));
+        Report(_resolver.Run());
+    }
+
     private void Report(Received received)
     {
+        RaiseFor(received);
+        ReportStatus();
+    }
+
+    private void RaiseFor(Received received)
+    {
+        if (received.SavedKeys.Count > 0) Raise(DocumentsSaved, new DocumentsSavedEventArgs(received.SavedKeys));
         if (received.ChangedKeys.Count > 0) Raise(Changed, new DocumentsChangedEventArgs(received.ChangedKeys, isLocal: false));
         foreach (var change in received.Failed) Raise(ChangeFailed, new ChangeFailedEventArgs(new FailedChange(this, change)));
-        ReportStatus();
     }
 
     /// <summary>The first thread also reports for those that arrive meanwhile, so the last event has the newest status.</summary>

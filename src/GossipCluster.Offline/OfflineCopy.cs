@@ -112,7 +112,7 @@ public sealed class OfflineCopy : IAsyncDisposable
         }
     }
 
-    private static ulong NewRunId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+    private static ulong RandomId() => BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
 
     private T WhileOpen<T>(Func<T> call)
     {
@@ -126,7 +126,7 @@ public sealed class OfflineCopy : IAsyncDisposable
     private OfflineBucket Load(string name)
     {
         var file = new BucketFile(_file, name);
-        var rules = new BucketCopy(file, Device, NewRunId);
+        var rules = new BucketCopy(file, Device, RandomId, _options.CreateRules());
         return new OfflineBucket(name, new GuardedCopy(rules, _lock), _endpoint, _json, _options) { Indexes = file.Indexes };
     }
 
@@ -157,6 +157,7 @@ public sealed class OfflineCopy : IAsyncDisposable
         {
             ObjectDisposedException.ThrowIf(_closing is not null, this);
             _file.CopyTo(path);
+            foreach (var bucket in _buckets.Values) bucket.Copy.Use(rules => rules.EndRun());
         }
     }
 

@@ -23,3 +23,10 @@ public sealed class StatusChangedEventArgs(OfflineStatus status) : EventArgs
     /// <summary>The new status.</summary>
     public OfflineStatus Status => status;
 }
+
+/// <summary>The data of <see cref="OfflineBucket.DocumentsSaved"/>.</summary>
+public sealed class DocumentsSavedEventArgs(IReadOnlyList<string> keys) : EventArgs
+{
+    /// <summary>The documents that were saved, and then overwritten or deleted.</summary>
+    public IReadOnlyList<string> Keys => keys;
+}

@@ -46,8 +46,18 @@ public sealed class OfflineOptions
     /// <value>1 millisecond to 1 day. Default: 30 seconds.</value>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>How long a device keeps its applied changes for a restored cluster. Only the time with an open file counts.</summary>
+    /// <value>At least 1 minute. Default: 7 days, so that a backup can be some days old.</value>
+    public TimeSpan KeepChangesFor { get; init; } = new DeviceRules().KeepChangesFor;
+
+    /// <summary>About how much of the file the kept changes of one bucket may take. The oldest ones go first.</summary>
+    /// <value>At least 1 MiB. Default: 64 MiB, which is about 80,000 sales.</value>
+    public long KeptBytesMax { get; init; } = new DeviceRules().KeptBytesMax;
+
     /// <summary>Gives timers, and the times that are shown. No outcome depends on it.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
+
+    internal DeviceRules CreateRules() => new() { KeepChangesFor = KeepChangesFor, KeptBytesMax = KeptBytesMax };
 
     internal DocumentJson CreateJson() => (JsonContext, JsonOptions) switch
     {
@@ -73,6 +83,8 @@ public sealed class OfflineOptions
         ChangeLimits.RequireName(DeviceName, bytesMax: 100);
         if (DeviceName.Any(char.IsControl)) throw Invalid($"{nameof(DeviceName)} must not have control characters.");
         if (LongPoll.TotalSeconds is < 1 or > 60) throw Invalid($"{nameof(LongPoll)} must be 1 to 60 seconds.");
+        if (KeepChangesFor.TotalMinutes < 1) throw Invalid($"{nameof(KeepChangesFor)} must be at least 1 minute.");
+        if (KeptBytesMax < 1 << 20) throw Invalid($"{nameof(KeptBytesMax)} must be at least 1 MiB.");
         RequireTimer(RetryDelayMax, nameof(RetryDelayMax));
         RequireTimer(RequestTimeout, nameof(RequestTimeout));
         RequireKey(EncryptionKey, nameof(EncryptionKey));

@@ -25,6 +25,12 @@ public sealed record OfflineStatus
     /// <summary>The number of <see cref="OfflineBucket.FailedChanges"/>.</summary>
     public int FailedCount { get; init; }
 
+    /// <summary>The number of <see cref="OfflineBucket.SavedDocuments"/>.</summary>
+    public int SavedCount { get; init; }
+
+    /// <summary>True while the device sends its changes to a restored cluster again, and compares its documents with it.</summary>
+    public bool IsRecovering { get; init; }
+
     /// <summary>When the device last finished a download, by its own clock; null before the first one.</summary>
     public DateTimeOffset? LastSync { get; init; }
 

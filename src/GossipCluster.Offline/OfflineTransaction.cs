@@ -26,19 +26,19 @@ public sealed class OfflineTransaction
     public OfflineTransaction Create<T>(string key, T document) => Add(Step.Create(key, _json.WriteAt(key, document)));
 
     /// <summary>Stores a whole document. The cluster refuses that if somebody else has created or deleted it meanwhile.</summary>
-    public OfflineTransaction Put<T>(string key, T document) => Add(Step.Put(key, _json.WriteAt(key, document)));
+    public OfflineTransaction Put<T>(string key, T document) => Add(TypedWrite.Put(key, document, _json, _bucket.HandlesConflictsOf<T>()));
 
     /// <summary>Changes members of a document, which must exist.</summary>
     public OfflineTransaction Update<T>(string key, Action<DocumentChange<T>> change) =>
-        Add(TypedWrite.Update(key, initial: null, change, _json));
+        Add(TypedWrite.Update(key, initial: null, change, _json, _bucket.HandlesConflictsOf<T>()));
 
     /// <summary>Changes members of a document that starts as <paramref name="initial"/> if it is missing.</summary>
     /// <remarks>
     /// If several devices create it, all their changes count. If the device has downloaded it and somebody else has deleted it
-    /// since, the change is refused.
+    /// since, the change is refused, unless you add <see cref="RecreateIfDeleted"/>.
     /// </remarks>
     public OfflineTransaction UpdateOrCreate<T>(string key, T initial, Action<DocumentChange<T>> change) =>
-        Add(TypedWrite.Update(key, _json.WriteAt(key, initial), change, _json));
+        Add(TypedWrite.Update(key, _json.WriteAt(key, initial), change, _json, _bucket.HandlesConflictsOf<T>()));
 
     /// <summary>Writes what a callback changes in the object of a document, which must exist.</summary>
     /// <remarks>
@@ -51,7 +51,7 @@ public sealed class OfflineTransaction
     /// <summary>Edits an immutable object. The callback returns the new one.</summary>
     /// <inheritdoc cref="Edit{T}(string, Action{T}, EditMode)"/>
     public OfflineTransaction Edit<T>(string key, Func<T, T> edit, EditMode mode = EditMode.Merge)
-        where T : class => Add(TypedWrite.Edit(_bucket.Name, key, initial: null, edit, mode, _json));
+        where T : class => Add(TypedWrite.Edit(_bucket.Name, key, initial: null, edit, mode, _json, _bucket.HandlesConflictsOf<T>()));
 
     /// <summary>Edits a document that starts as <paramref name="initial"/> if it is missing.</summary>
     /// <inheritdoc cref="Edit{T}(string, Action{T}, EditMode)"/>
@@ -63,7 +63,25 @@ public sealed class OfflineTransaction
         where T : class
     {
         ArgumentNullException.ThrowIfNull(initial);
-        return Add(TypedWrite.Edit(_bucket.Name, key, initial, edit, mode, _json));
+        return Add(TypedWrite.Edit(_bucket.Name, key, initial, edit, mode, _json, _bucket.HandlesConflictsOf<T>()));
+    }
+
+    /// <summary>Lets the preceding <c>OrCreate</c> write start from its initial value again if the document has been deleted.</summary>
+    /// <remarks>It also accepts a document that was created again. So a deleted total does not refuse the orders beside it.</remarks>
+    /// <exception cref="InvalidOperationException">The transaction has no such write of this key.</exception>
+    public OfflineTransaction RecreateIfDeleted(string key)
+    {
+        if (!_writes.Exists(Creates))
+            throw new InvalidOperationException($"Call UpdateOrCreate or EditOrCreate for '{key}' first. They give the initial value.");
+
+        for (var i = 0; i < _writes.Count; i++)
+        {
+            if (Creates(_writes[i])) _writes[i] = _writes[i].Recreating();
+        }
+
+        return this;
+
+        bool Creates(TypedWrite write) => write.HasInitial && write.Key == key;
     }
 
     /// <summary>Lets the cluster store the next number of a counter in a document. The device shows it after its next sync.</summary>

@@ -20,7 +20,7 @@ public class StoredChange
     public DateTimeOffset MadeAt => Change.MadeAt;
 
     /// <summary>The documents that the change writes.</summary>
-    public IReadOnlyList<string> Keys => [.. Change.Steps.Select(step => step.Key).Distinct(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Keys => [.. Change.Keys()];
 
     /// <summary>The steps as a JSON array, in the form of the operations of an atomic batch.</summary>
     public string Operations => Encoding.UTF8.GetString(RequestJson.Write(Change.Steps));

@@ -15,6 +15,11 @@ internal sealed class MemoryBucketFile : IBucketFile
 
     public string? TextOf(string key) => _content.Documents.GetValueOrDefault(key)?.Json;
 
+    public string SavedTextOf(long id) => _content.Saved[id]!.Json!;
+
+    public IReadOnlyList<Change> KeptChanges(long firstId, long lastId) =>
+        [.. _content.Kept.SkipWhile(row => row.Key < firstId).TakeWhile(row => row.Key <= lastId).Select(row => row.Value!.Change!)];
+
     public void Commit(BucketWrite write)
     {
         if (IsFull) throw new IOException("The disk is full.");
@@ -23,6 +28,9 @@ internal sealed class MemoryBucketFile : IBucketFile
         _content = _content with { State = write.State };
         Store(write.Documents, _content.Documents);
         Store(write.Changes, _content.Changes);
+        Store(write.Kept, _content.Kept);
+        Store(write.Saved, _content.Saved);
+        Store(write.Reports, _content.Reports);
     }
 
     public MemoryBucketFile Copy()

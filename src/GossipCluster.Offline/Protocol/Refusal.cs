@@ -8,6 +8,12 @@ internal sealed record Refusal(string Error, string Message)
 {
     public const string TooLarge = "operation-too-large";
     public const string BadSync = "bad-sync";
+    public const string UnsupportedVersion = "unsupported-version";
+    public const string MarkLost = "mark-lost";
+    public const string Replaced = "replaced";
+    public const string Repeated = "repeated";
+
+    public static readonly Refusal Uncertain = new("uncertain", "The cluster no longer knows whether it has applied this change.");
 
     public static readonly Refusal FollowsRefused = new("follows-refused", "The change builds on an earlier one that has failed.");
 

@@ -22,17 +22,27 @@ internal static class ReplyJson
 
     private static SyncReply ReplyOf(JsonElement reply)
     {
-        if (Number(reply, "version") != SyncRequest.Version) throw new FormatException("It has another version.");
+        var version = Member(reply, "version").GetInt32();
+        if (version is not (1 or 2)) throw new FormatException("It has another version.");
 
         var outcomes = reply.TryGetProperty("outcomes", out var mark)
-            ? new Outcomes(Number(mark, "forgotten"), List(mark, "runs", RunOf))
+            ? new Outcomes(Number(mark, "forgotten"), List(mark, "runs", RunOf)) { Recent = List(mark, "recent", HashOf) }
             : null;
         var ranges = List(reply, "ranges", AnswerOf);
-        return new SyncReply(HashOf(Member(reply, "mark")), Number(reply, "revision"), Number(reply, "epoch"), outcomes, ranges);
+        return new SyncReply(HashOf(Member(reply, "mark")), Number(reply, "revision"), Number(reply, "epoch"), outcomes, ranges)
+        {
+            Version = version,
+            Era = OptionalHash(reply, "era") ?? 0,
+            Origin = OptionalHash(reply, "origin") ?? 0,
+            TakesReports = Flag(reply, "reports"),
+        };
     }
 
     private static RunOutcome RunOf(JsonElement run) =>
-        new(HashOf(Member(run, "run")), Number(run, "start"), Number(run, "last"), Number(run, "uncertain"), List(run, "refused", SpanOf));
+        new(HashOf(Member(run, "run")), Number(run, "start"), Number(run, "last"), Number(run, "uncertain"), List(run, "refused", SpanOf))
+        {
+            Head = OptionalHash(run, "head") ?? 0,
+        };
 
     private static RefusedSpan SpanOf(JsonElement span) =>
         new(Number(span, "first"), Number(span, "last"), new Refusal(Text(span, "error"), Text(span, "message")));
@@ -41,16 +51,25 @@ internal static class ReplyJson
     {
         var sums = List(range, "sums", HashOf);
         var documents = List(range, "documents", DocumentOf);
-        return new RangeAnswer(Text(range, "prefix"), sums is [] ? null : sums, documents, List(range, "gone", HashOf));
+        return new RangeAnswer(Text(range, "prefix"), sums is [] ? null : sums, documents, List(range, "gone", HashOf))
+        {
+            Kept = List(range, "kept", position => position.GetInt32()),
+        };
     }
 
     private static TaggedDocument DocumentOf(JsonElement document)
     {
-        var isTooLarge = document.TryGetProperty("too_large", out var flag) && flag.GetBoolean();
-        var json = isTooLarge ? null : Member(document, "value").GetRawText();
+        var json = Flag(document, "too_large") ? null : Member(document, "value").GetRawText();
         if (json is [not '{', ..]) throw new FormatException("A document is not an object.");
-        return new TaggedDocument(Text(document, "key"), HashOf(Member(document, "tag")), json);
+        return new TaggedDocument(Text(document, "key"), HashOf(Member(document, "tag")), json)
+        {
+            Identity = checked((uint?)OptionalHash(document, "identity")),
+        };
     }
+
+    private static bool Flag(JsonElement parent, string name) => parent.TryGetProperty(name, out var flag) && flag.GetBoolean();
+
+    private static ulong? OptionalHash(JsonElement parent, string name) => parent.TryGetProperty(name, out var hash) ? HashOf(hash) : null;
 
     private static ulong HashOf(JsonElement hash) =>
         ulong.Parse(hash.GetString().AsSpan(), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture);

@@ -28,24 +28,32 @@ internal sealed record Step(string Key, StepKind Kind, string? Json)
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = DepthMax };
 
     /// <summary>Null if every server takes the step as it is.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public Fallback? Fallback { get; init; }
 
     /// <summary>True for an edit that stores what the class reads anyway. It is not shown, and no part of the basic steps.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyDefaults { get; init; }
 
     /// <summary>True for an edit that replaces the document, or that must be the one to create it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool StoresWhole { get; init; }
 
     /// <summary>True for an edit that gives a value the form that the next one needs. Another device may have done that first.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRepair { get; init; }
 
     /// <summary>The objects that the application has assigned, and of which the edit writes only the members that differ.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public IReadOnlyList<string>? Assigned { get; init; }
+
+    /// <summary>True for an edit that was made with an initial document, even if the device has left that out.</summary>
+    public bool IsOrCreate { get; init; }
+
+    /// <summary>True for an edit that keeps its initial document, although the device has seen the real one.</summary>
+    public bool Recreates { get; init; }
+
+    /// <summary>The class whose handler of conflicts may replace this step. Null if the application has given it a guard.</summary>
+    public string? Class { get; init; }
+
+    /// <summary>True for a delete that is sent with the condition that its document exists.</summary>
+    [JsonIgnore]
+    public bool MustExist { get; init; }
 
     [JsonIgnore]
     public bool IsExtended => Fallback is not null || OnlyDefaults;

@@ -5,8 +5,19 @@ internal sealed record SyncRequest(
     string Device, ulong? Mark, long Revision, long? Epoch, IReadOnlyList<SentChange> Changes, IReadOnlyList<RangeQuestion> Ranges,
     int WaitSeconds)
 {
-    public const int Version = 1;
     public const int BytesMax = 1_000_000;
+
+    /// <summary>1 or 2. Version 1 has only the members that the constructors of the request and of its changes take.</summary>
+    public int Version { get; init; } = 1;
+
+    public ulong Era { get; init; }
+
+    public ulong Origin { get; init; }
+
+    /// <summary>The documents that the device expects from its uploads. Only their tags are sent.</summary>
+    public IReadOnlyList<TaggedDocument> Have { get; init; } = [];
+
+    public IReadOnlyList<FailureReport> Failed { get; init; } = [];
 
     public bool IsExtended => Changes.Any(change => change.IsExtended);
 }
@@ -15,10 +26,28 @@ internal sealed record SyncRequest(
 internal sealed record SentChange(
     ulong Run, long Start, long Number, IReadOnlyList<Step> Steps, IReadOnlyList<int> Needs, Refusal? Refusal)
 {
+    public ulong Id { get; init; }
+
+    public ulong After { get; init; }
+
+    public RepeatedChange? Repeats { get; init; }
+
+    public IReadOnlyDictionary<string, uint>? Identities { get; init; }
+
+    public IReadOnlyDictionary<string, uint>? Creates { get; init; }
+
     public bool IsExtended => Steps.Any(step => step.IsExtended);
 
-    public SentChange Refused(Refusal refusal) => this with { Steps = [], Needs = [], Refusal = refusal };
+    public SentChange Refused(Refusal refusal) =>
+        this with { Steps = [], Needs = [], Refusal = refusal, Repeats = null, Identities = null, Creates = null };
 }
+
+/// <summary>The first change of a line of repeats. It has the number 0 if another change may have taken its place in the run.</summary>
+internal sealed record RepeatedChange(ulong Id, ulong Run = 0, long Number = 0);
+
+/// <summary>Tells the web application of a failed change. <paramref name="Place"/> is its id in the file, and is not sent.</summary>
+internal sealed record FailureReport(
+    long Place, ulong Id, Refusal Refusal, DateTimeOffset MadeAt, IReadOnlyList<Step> Steps, bool IsRepeated);
 
 /// <summary>The content of a range on the device: all its tags, or else their sum.</summary>
 internal sealed record RangeQuestion(string Prefix, ulong Sum, IReadOnlyList<ulong>? Tags);

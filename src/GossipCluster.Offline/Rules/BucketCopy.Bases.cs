@@ -6,21 +6,6 @@ namespace GossipCluster.Offline.Rules;
 /// <content>Keeps a change of something from the outbox away from what somebody else stores in its place.</content>
 internal sealed partial class BucketCopy
 {
-    /// <summary>True if a change builds on one that is refused or withdrawn, and has not been repeated.</summary>
-    public bool LacksBase(Change change) => change.HasLostBase
-        || change.Follows.Any(id => (_outbox.Failed.GetValueOrDefault(id) ?? _outbox.Waiting.GetValueOrDefault(id))?.Refusal is not null);
-
-    /// <summary>Deletes a failed change. Its followers then build on its <paramref name="repeat"/>, if it has one.</summary>
-    private void RemoveFailed(Change failed, Change? repeat, BucketWrite write)
-    {
-        write.Changes[failed.Id] = null;
-        foreach (var follower in _outbox.Failed.Values.Concat(_outbox.Waiting.Values).Where(one => one.Follows.Contains(failed.Id)))
-        {
-            if (repeat is not null) write.Changes[follower.Id] = follower with { Follows = [.. follower.Follows, repeat.Id] };
-            else if (failed.State == ChangeState.Refused) write.Changes[follower.Id] = follower with { HasLostBase = true };
-        }
-    }
-
     /// <summary>The waiting changes that have stored what a step works on. A creation needs none.</summary>
     private IEnumerable<long> BasesOf(Step asked, Step prepared)
     {

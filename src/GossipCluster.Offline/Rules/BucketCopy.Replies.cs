@@ -1,4 +1,5 @@
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules.Marks;
 
 namespace GossipCluster.Offline.Rules;
 
@@ -11,119 +12,81 @@ internal sealed partial class BucketCopy
     /// <summary>When a comparison of the whole bucket last ended.</summary>
     public DateTimeOffset? LastSync { get; private set; }
 
-    public ResetCause Reset { get; private set; }
-
     /// <summary>Stores outcomes and documents together, so that each change is shown exactly once.</summary>
+    /// <remarks><paramref name="uptime"/> is the time since the bucket was opened, by a clock that nobody can set.</remarks>
     /// <exception cref="InvalidDataException">The reply contradicts itself.</exception>
-    public Received Receive(SyncRequest request, SyncReply reply, DateTimeOffset now)
+    public Received Receive(SyncRequest request, SyncReply reply, DateTimeOffset now, TimeSpan uptime = default)
     {
         if (!ReferenceEquals(request, _newest)) return Received.Nothing;
 
-        var comparison = new RangeComparison(_confirmed, reply.Ranges);
+        var write = new BucketWrite(StateAfter(request, reply) with { Age = _ageAtOpen + uptime });
+        Stored.Reports.Receive(request, reply, write);
+        if (request.Mark is not null && write.State.Era != State.Era) return ReceiveNewEra(reply, write);
+
+        var comparison = new RangeComparison(_confirmed, reply.Ranges, request.Have);
         var unanswered = _openRanges.DefaultIfEmpty(string.Empty).Skip(reply.Ranges.Count);
         List<string> open = [.. unanswered, .. comparison.Differing];
         var lastSync = open.Count == 0 ? now : LastSync;
 
-        var write = new BucketWrite(StateAfter(reply, lastSync));
-        foreach (var (key, document) in comparison.Documents) write.Documents[key] = document;
-        if (reply.Outcomes is { } outcomes && (request.Changes.Count > 0 || _rules.ReadsMarkOfEveryReply)) Decide(outcomes, write);
-        RefuseFollowers(write);
-        StrikeDownloaded(comparison, write);
-        var received = CommitAndDescribe(write);
+        var outcomes = Decide(request, reply, write);
+        new Download(Stored, comparison, write).Store(now);
+        if (!State.IsRecovering) Stored.Kept.DropOldest(write);
+        if (open.Count == 0 && !IsResending) write.State = write.State with { IsRecovering = false, SavesDocuments = false };
+        write.State = IsIdle(write, lastSync) ? State : write.State with { LastSync = lastSync };
+        var received = CommitAndDescribe(write, outcomes);
 
-        if (_lastOfRun is { } last && reply.Outcomes?.MayHaveDropped(last.Run, last.Start) == true) _lastOfRun = null;
+        if (outcomes.HasFoundFork || !CanContinueRun(reply.Outcomes)) EndRun();
         _newest = null;
         _openRanges = open;
         _hasComparedSinceFallback |= open.Count == 0;
-        _isNodeIndexing = reply.Ranges.Count == 0;
+        _isNodeIndexing = reply.Ranges.Count == 0 && (request.Ranges.Count > 0 || reply.Revision == request.Revision);
         _changeBudget.Passed(request.Changes);
         _rangeBudget.Passed(request.Ranges);
+        _haveBudget.Passed(request.Have);
         LastSync = lastSync;
-        Reset = ResetCause.None;
+        NoteReset(ResetCause.None);
         return received;
     }
 
-    /// <summary>Takes the answer that the bucket is not the one that the file knows. The file stays as it is.</summary>
-    public void ReceiveReset(SyncRequest request, ResetCause cause)
+    private BucketState StateAfter(SyncRequest request, SyncReply reply)
     {
-        if (ReferenceEquals(request, _newest)) Reset = cause;
-    }
-
-    /// <summary>Lets the next sync overwrite the confirmed documents.</summary>
-    public Received AcceptReset()
-    {
-        if (Reset == ResetCause.None) return Received.Nothing;
-
-        var isLost = Reset == ResetCause.MarkLost;
-        var write = new BucketWrite(isLost ? _state with { Mark = null, Revision = 0, Epoch = null } : _state with { Epoch = null });
-        if (isLost && _rules.DoubtsUnsentChanges)
+        var state = State with
         {
-            foreach (var (id, change) in _outbox.Waiting) write.Changes[id] = change.AsUncertain();
-        }
+            Mark = reply.Mark, Revision = reply.Revision, Epoch = reply.Epoch, UnkeptRevision = State.UnkeptRevision ?? State.Revision,
+        };
+        if (request.Version == 2) state = state with { NeedsVersion2 = true, Era = reply.Era, Origin = reply.Origin };
+        if (reply.Outcomes is not { } known) return state;
 
-        var received = CommitAndDescribe(write);
-        if (isLost) _lastOfRun = null;
-        Reset = ResetCause.None;
-        RestartComparison();
-        return received;
+        var start = known.Runs.Select(run => run.Start).Append(known.Forgotten).Max();
+        ulong[] heads = [.. known.Runs.Select(run => run.Head)];
+        return state with { Start = Math.Max(State.Start, start), Heads = heads.SequenceEqual(State.Heads ?? []) ? State.Heads : heads };
     }
 
-    private BucketState StateAfter(SyncReply reply, DateTimeOffset? lastSync)
+    private bool IsIdle(BucketWrite write, DateTimeOffset? lastSync) =>
+        write.State with { Age = State.Age } == State && (lastSync - State.LastSync)?.Duration() < IdleWriteInterval;
+
+    private bool CanContinueRun(Outcomes? mark) => _lastOfRun is not { } last || mark is null
+        || !(mark.MayHaveDropped(last.Run, last.Start) || mark.Runs.Any(run => run.Run == last.Run && run.Last > last.Number));
+
+    private OutcomeWriter Decide(SyncRequest request, SyncReply reply, BucketWrite write)
     {
-        var start = reply.Outcomes is { } known ? known.Runs.Select(run => run.Start).Append(known.Forgotten).Max() : 0;
-        var state = new BucketState(reply.Mark, reply.Revision, reply.Epoch, Math.Max(_state.Start, start), _state.LastSync);
-        var isIdle = state == _state && (lastSync - _state.LastSync)?.Duration() < IdleWriteInterval;
-        return isIdle ? state : state with { LastSync = lastSync };
+        var writer = new OutcomeWriter(Stored, write, _random);
+        if (reply.Outcomes is not { } outcomes || (request.Changes.Count == 0 && !_rules.ReadsMarkOfEveryReply)) return writer;
+
+        // The node leaves the list out if this request has processed all of it.
+        var processedCount = reply.Revision - request.Revision;
+        var isComplete = outcomes.Recent.Count == 0 ? processedCount <= request.Changes.Count : processedCount == outcomes.Recent.Count;
+        var mark = new MarkReading(outcomes, Stored.Unprocessed, isComplete, provenHeads: []);
+        foreach (var change in Stored.Unprocessed) writer.Take(change, mark);
+        return writer;
     }
 
-    private void Decide(Outcomes outcomes, BucketWrite write)
+    private Received CommitAndDescribe(BucketWrite write, OutcomeWriter outcomes)
     {
-        foreach (var (id, change) in _outbox.Waiting)
-        {
-            // This file and all its copies upload in order, so no later change was processed either.
-            if (change.DecidedBy(outcomes) is not { } decided) return;
-            write.Changes[id] = decided;
-        }
-    }
-
-    private void RefuseFollowers(BucketWrite write)
-    {
-        var failed = write.Changes.Values.OfType<Change>().Where(change => change.HasFailed).Select(change => change.Id).ToHashSet();
-        if (failed.Count == 0) return;
-
-        foreach (var change in _outbox.Waiting.Values.Where(change => change.Refusal is null && failed.Overlaps(change.Follows)))
-        {
-            write.Changes.TryAdd(change.Id, change with { Refusal = Refusal.FollowsRefused });
-        }
-    }
-
-    /// <summary>A settled document contains the steps of all applied changes. A change leaves the outbox with its last step.</summary>
-    private void StrikeDownloaded(RangeComparison comparison, BucketWrite write)
-    {
-        var justApplied = write.Changes.Values.OfType<Change>().Where(change => change.State == ChangeState.Applied).ToList();
-        foreach (var change in _outbox.Applied.Values.Concat(justApplied))
-        {
-            Step[] left = _rules.KeepsStepsUntilDownload ? [.. change.Steps.Where(step => !comparison.Settles(step.Key))] : [];
-            if (left.Length == 0) write.Changes[change.Id] = null;
-            else if (left.Length < change.Steps.Count) write.Changes[change.Id] = change with { Steps = left };
-        }
-    }
-
-    /// <summary>Nothing is lost with a change that only stores defaults or repairs, so the application is not told.</summary>
-    private static void DropHarmlessFailures(BucketWrite write)
-    {
-        var harmless = write.Changes.Values.OfType<Change>().Where(one => one.HasFailed && one.ChangedKeys() is []);
-        foreach (var change in harmless.ToList()) write.Changes[change.Id] = null;
-    }
-
-    private Received CommitAndDescribe(BucketWrite write)
-    {
-        DropHarmlessFailures(write);
-        var touched = write.Changes.Keys
-            .Select(id => _outbox.Waiting.GetValueOrDefault(id) ?? _outbox.Applied[id])
-            .SelectMany(change => change.ChangedKeys());
+        var touched = write.Changes.Keys.SelectMany(id => _outbox.Find(id)?.ChangedKeys() ?? []);
         List<string> keys = [.. write.Documents.Keys.Union(touched, StringComparer.Ordinal)];
-        Commit(write);
-        return new Received(keys, [.. write.Changes.Values.OfType<Change>().Where(change => change.HasFailed)]);
+        List<string> saved = [.. write.Saved.Values.Select(version => version?.Key).OfType<string>()];
+        Stored.Commit(write);
+        return new Received(keys, outcomes.Failed) { SavedKeys = saved, Moved = outcomes.Moved };
     }
 }

@@ -11,26 +11,31 @@ namespace GossipCluster.Offline.Rules;
 /// </remarks>
 internal sealed partial class BucketCopy
 {
-    private readonly IBucketFile _file;
     private readonly string _device;
-    private readonly Func<ulong> _newRunId;
+    private readonly Func<ulong> _random;
     private readonly DeviceRules _rules;
-    private readonly ConfirmedTags _confirmed = new();
-    private readonly Outbox _outbox = new();
-    private BucketState _state = BucketState.New;
+    private readonly ConfirmedTags _confirmed;
+    private readonly Outbox _outbox;
+    private readonly TimeSpan _ageAtOpen;
 
     // A run is never continued from the file, because a copy of the file may have used its next numbers.
     private Change? _lastOfRun;
 
-    public BucketCopy(IBucketFile file, string device, Func<ulong> newRunId, DeviceRules? rules = null)
+    public BucketCopy(IBucketFile file, string device, Func<ulong> random, DeviceRules? rules = null)
     {
-        _file = file;
         _device = device;
-        _newRunId = newRunId;
+        _random = random;
         _rules = rules ?? new DeviceRules();
-        Remember(file.Load());
-        LastSync = _state.LastSync;
+        Stored = new StoredBucket(file, _rules);
+        _confirmed = Stored.Confirmed;
+        _outbox = Stored.Outbox;
+        _ageAtOpen = State.Age;
+        LastSync = State.LastSync;
     }
+
+    public StoredBucket Stored { get; }
+
+    public BucketState State => Stored.State;
 
     public int WaitingCount => _outbox.Waiting.Count;
 
@@ -43,9 +48,9 @@ internal sealed partial class BucketCopy
     public long LastId => _outbox.LastId;
 
     /// <summary>The text of a document; null if it does not exist.</summary>
-    public string? Read(string key) => _outbox.Views.ContainsKey(key) ? ViewOf(key)?.ToJsonString() : ConfirmedText(key);
+    public string? Read(string key) => _outbox.Views.ContainsKey(key) ? ViewOf(key)?.ToJsonString() : Stored.ConfirmedText(key);
 
-    public bool Exists(string key) => _outbox.Views.ContainsKey(key) ? ViewOf(key) is not null : _confirmed.Find(key) is not null;
+    public bool Exists(string key) => Stored.Exists(key);
 
     /// <summary>True if the device knows only that the document exists. It counts as an empty object.</summary>
     public bool IsTooLarge(string key) => _confirmed.Find(key) is { IsTooLarge: true } && Exists(key);
@@ -61,46 +66,38 @@ internal sealed partial class BucketCopy
     /// <exception cref="Client.GossipClusterException">The change does not fit the documents that the device shows.</exception>
     public Change Make(IReadOnlyList<Step> steps, DateTimeOffset now)
     {
-        if (!steps.Any(step => step.IsRepair)) return Enqueue(steps, now, replaced: null);
+        if (!steps.Any(step => step.IsRepair)) return Enqueue(steps, now);
 
         // A repair is a change of its own, so that its failure refuses nothing else. None is stored unless all steps fit.
         Prepare(steps, putsCreate: true);
         var repairs = steps.DistinctBy(step => step.Key, StringComparer.Ordinal).Where(step => step.IsRepair && Exists(step.Key)).ToList();
-        foreach (var repair in repairs) Enqueue([repair], now, replaced: null);
+        foreach (var repair in repairs) Enqueue([repair], now);
 
         var rest = steps.Where(step => !repairs.Exists(repair => ReferenceEquals(repair, step)));
-        return Enqueue([.. rest.Select(step => step with { IsRepair = false })], now, replaced: null);
+        return Enqueue([.. rest.Select(step => step with { IsRepair = false })], now);
     }
 
     /// <summary>True if a step only stores defaults, and the outbox has it already.</summary>
     public bool IsRedundant(Step step) =>
         step.OnlyDefaults && _outbox.Views.TryGetValue(step.Key, out var view) && (view.Has(step) || view.Has(WithoutCreation(step)));
 
-    /// <summary>Replaces a failed change with a new one that has its steps. Returns null if it is gone.</summary>
-    public Change? Repeat(long id, DateTimeOffset now)
-    {
-        if (!_outbox.Failed.TryGetValue(id, out var failed)) return null;
-        return LacksBase(failed) ? throw Refusal.LacksBase.ToException() : Enqueue(failed.Steps, now, failed);
-    }
-
     /// <summary>Uploads a refusal in place of a waiting change. Returns null if it is too late for that.</summary>
     public Change? Withdraw(long id)
     {
-        if (_outbox.Waiting.GetValueOrDefault(id) is not { Refusal: null } change) return null;
+        var change = _outbox.Waiting.GetValueOrDefault(id) ?? Stored.Kept.Resent.GetValueOrDefault(id);
+        if (change is not { Refusal: null }) return null;
 
-        Commit(new BucketWrite(_state) { Changes = { [id] = change with { Refusal = Refusal.Withdrawn } } });
+        var write = new BucketWrite(State);
+        Stored.Requeue(change with { Refusal = Refusal.Withdrawn }, write);
+        Stored.Commit(write);
         return change;
     }
 
-    public bool Dismiss(long id)
-    {
-        if (!_outbox.Failed.TryGetValue(id, out var failed)) return false;
+    /// <summary>The head of an ended run proves its changes to a backup of the file, however many changes follow.</summary>
+    public void EndRun() => _lastOfRun = null;
 
-        var write = new BucketWrite(_state);
-        RemoveFailed(failed, repeat: null, write);
-        Commit(write);
-        return true;
-    }
+    /// <summary>Continues the current run on a copy of the file, as a snapshot of the process would.</summary>
+    public BucketCopy SnapshotOn(IBucketFile copy) => new(copy, _device, _random, _rules) { _lastOfRun = _lastOfRun };
 
     /// <summary>Tries the steps on the view, and returns them as they are uploaded.</summary>
     private Step[] Prepare(IReadOnlyList<Step> steps, bool putsCreate)
@@ -137,7 +134,9 @@ internal sealed partial class BucketCopy
 
         if (step.Kind == StepKind.Edit) step = GuardedAgainstTwins(step, draft.Document);
         if (step.Kind == StepKind.Put && draft.Document is null && putsCreate) step = step with { Kind = StepKind.Create };
-        if (step.Kind == StepKind.Edit && wasSeen && _rules.EditsNeverCreate) step = WithoutCreation(step);
+        if (step is { Kind: StepKind.Edit, OnlyDefaults: false } && DocumentIdentities.MayCreate(step))
+            step = step with { IsOrCreate = true };
+        if (step is { Kind: StepKind.Edit, Recreates: false } && wasSeen && _rules.EditsNeverCreate) step = WithoutCreation(step);
         if (draft.Apply(step, checksGuards: true) is not { } refusal) return step;
 
         var lacksMembers = step.Kind == StepKind.Edit && IsTooLarge(step.Key);
@@ -166,50 +165,41 @@ internal sealed partial class BucketCopy
         return Step.Edit(step.Key, edit).Json;
     }
 
-    private Change Enqueue(IReadOnlyList<Step> asked, DateTimeOffset now, Change? replaced)
+    /// <summary>The next change of the run. It is not stored yet.</summary>
+    private Change Draft(IReadOnlyList<Step> asked, DateTimeOffset now, IReadOnlyList<Change> replaced)
     {
-        var steps = Prepare(asked, putsCreate: replaced is null);
+        var steps = Prepare(asked, putsCreate: replaced is []);
         long[] follows = _rules.FollowsCreations ? [.. asked.Zip(steps, BasesOf).SelectMany(ids => ids).Distinct()] : [];
         var change = _lastOfRun is { } last
-            ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows)
-            : new Change(LastId + 1, _newRunId(), _state.Start + 1, Number: 1, now, steps, follows);
+            ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows) { After = last.UniqueId }
+            : new Change(LastId + 1, _random(), State.Start + 1, Number: 1, now, steps, follows);
 
-        var write = new BucketWrite(_state with { Start = Math.Max(_state.Start, change.Start) }) { Changes = { [change.Id] = change } };
-        if (replaced is not null) RemoveFailed(replaced, change, write);
-        Commit(write);
+        change = change with
+        {
+            UniqueId = ChangeIds.Of(change, _random()),
+            Starts = Stored.Starts.ForNew(change, Read),
+            Repeats = replaced is [var first, ..] ? first.FirstOfLine() : null,
+            IsMerged = replaced is [_, _, ..] or [{ IsMerged: true }],
+            AtRestore = State.IsRecovering ? AtRestore.Waiting : AtRestore.None,
+        };
+        change = new DocumentIdentities(Stored).Name(change, replaced);
+        return ChangeLimits.Check(change) is { } excess ? throw excess.ToException() : change;
+    }
+
+    private Change Enqueue(IReadOnlyList<Step> steps, DateTimeOffset now) => Enqueue(Draft(steps, now, replaced: []), replaced: []);
+
+    private Change Enqueue(Change change, IReadOnlyList<Change> replaced)
+    {
+        var write = new BucketWrite(State with { Start = Math.Max(State.Start, change.Start) }) { Changes = { [change.Id] = change } };
+        RemoveFailed(replaced, change, write);
+        Stored.Commit(write);
+        Stored.Starts.NoteStored(change);
         _lastOfRun = change;
         return change;
     }
 
-    /// <summary>The document that the device shows. A caller that changes it must undo that.</summary>
-    public JsonObject? ViewOf(string key) =>
-        _outbox.Views.TryGetValue(key, out var view) ? view.Over(() => ConfirmedDocument(key)) : ConfirmedDocument(key);
+    /// <inheritdoc cref="StoredBucket.ViewOf"/>
+    public JsonObject? ViewOf(string key) => Stored.ViewOf(key);
 
-    private JsonObject? ConfirmedDocument(string key) => ConfirmedText(key) is { } text ? JsonNode.Parse(text)!.AsObject() : null;
-
-    private string? ConfirmedText(string key) => _confirmed.Find(key) switch
-    {
-        null => null,
-        { IsTooLarge: true } => "{}",
-        _ => _file.TextOf(key),
-    };
-
-    private void Commit(BucketWrite write)
-    {
-        if (write.State == _state && write.Documents.Count == 0 && write.Changes.Count == 0) return;
-
-        _file.Commit(write);
-        Remember(write);
-    }
-
-    private void Remember(BucketWrite write)
-    {
-        _state = write.State;
-        foreach (var (id, change) in write.Changes) _outbox.Store(id, change);
-        foreach (var (key, document) in write.Documents)
-        {
-            _confirmed.Store(key, document);
-            _outbox.Views.GetValueOrDefault(key)?.Invalidate();
-        }
-    }
+    private JsonObject? ConfirmedDocument(string key) => Stored.ConfirmedDocument(key);
 }

@@ -1,15 +1,24 @@
 using System.Text.Json.Serialization;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules.Conflicts;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>All states except the first are final.</summary>
+/// <summary>All states except the first are final, unless the cluster is restored.</summary>
 internal enum ChangeState
 {
     Waiting,
     Applied,
     Refused,
     Uncertain,
+}
+
+/// <summary>What a change was when its cluster was restored. The documents that it needs may come back only later.</summary>
+internal enum AtRestore
+{
+    None,
+    Waiting,
+    Applied,
 }
 
 /// <summary>An atomic change that the device has made.</summary>
@@ -23,13 +32,43 @@ internal enum ChangeState
 internal sealed record Change(
     long Id, ulong Run, long Start, long Number, DateTimeOffset MadeAt, IReadOnlyList<Step> Steps, IReadOnlyList<long> Follows)
 {
+    /// <summary>A change that fits on the device can still be refused each time, so the device stops repeating it.</summary>
+    public const int AttemptsMax = 8;
+
     public ChangeState State { get; init; }
+
+    /// <summary>The <c>id</c> of the protocol, which tells it from another change with its number. 0 in a file of version 0.5.</summary>
+    public ulong UniqueId { get; init; }
+
+    /// <summary>The <see cref="UniqueId"/> of the previous change of its run.</summary>
+    public ulong After { get; init; }
+
+    public RepeatedChange? Repeats { get; init; }
+
+    /// <summary>True if it replaces several failed changes. <see cref="Repeats"/> names only the first.</summary>
+    public bool IsMerged { get; init; }
+
+    /// <summary>How often the device has repeated it by itself.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>The identities of the documents that it is meant for, as far as they are known.</summary>
+    public IReadOnlyDictionary<string, uint>? Identities { get; init; }
+
+    /// <summary>The identities of the documents that it may create.</summary>
+    public IReadOnlyDictionary<string, uint>? Creates { get; init; }
+
+    /// <summary>The documents as the device showed them before it. Null once it has been applied, and in a file of version 0.5.</summary>
+    public IReadOnlyDictionary<string, StartDocument>? Starts { get; init; }
+
+    public AtRestore AtRestore { get; init; }
+
+    /// <summary>True for a refused change that the device repeats when its documents are back.</summary>
+    public bool IsParked { get; init; }
 
     /// <summary>If a waiting change has a refusal, the device uploads that in place of the steps.</summary>
     public Refusal? Refusal { get; init; }
 
     /// <summary>True if it builds on a refused change that the application has dismissed.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasLostBase { get; init; }
 
     [JsonIgnore]
@@ -43,16 +82,16 @@ internal sealed record Change(
     public IReadOnlyList<string> ChangedKeys() =>
         [.. Steps.Where(step => !step.OnlyDefaults && !step.IsRepair).Select(step => step.Key).Distinct(StringComparer.Ordinal)];
 
-    /// <summary>This change with the outcome that a mark has for it; null if it still waits.</summary>
-    public Change? DecidedBy(Outcomes outcomes)
-    {
-        var run = outcomes.Runs.FirstOrDefault(listed => listed.Run == Run);
-        if (run is null) return outcomes.MayHaveDropped(Run, Start) ? AsUncertain() : null;
-        if (Number > run.Last) return null;
-        if (run.Refused.FirstOrDefault(span => span.First <= Number && Number <= span.Last) is { } refused)
-            return this with { State = ChangeState.Refused, Refusal = refused.Refusal };
-        return Number <= run.Uncertain ? AsUncertain() : this with { State = ChangeState.Applied, Steps = ShownSteps, Refusal = null };
-    }
+    public IEnumerable<string> Keys() => Steps.Select(step => step.Key).Distinct(StringComparer.Ordinal);
+
+    public IEnumerable<Step> StepsOn(string key) => Steps.Where(step => step.Key == key);
+
+    /// <summary>An id that all copies of the file agree on, even for a change of version 0.5.</summary>
+    public ulong SharedId() => UniqueId != 0 ? UniqueId : Run + (ulong)Number;
+
+    /// <summary>What a repeat of this change names. The number of an uncertain one may belong to another change.</summary>
+    public RepeatedChange FirstOfLine() =>
+        Repeats ?? (State == ChangeState.Uncertain ? new RepeatedChange(SharedId()) : new RepeatedChange(SharedId(), Run, Number));
 
     public Change AsUncertain() => this with { State = ChangeState.Uncertain, Refusal = null };
 }

@@ -14,6 +14,9 @@ internal static class ChangeLimits
     private const int DepthMax = 32;
     private const int StepsMax = 1_000;
 
+    // A node takes 1 MiB of changes. The rest is for the numbers, ids and needs.
+    private const int NamedBytesMax = 1_040_000;
+
     public static void RequireName(string name, int bytesMax = NameBytesMax, [CallerArgumentExpression(nameof(name))] string? what = null)
     {
         ArgumentException.ThrowIfNullOrEmpty(name, what);
@@ -27,6 +30,16 @@ internal static class ChangeLimits
         if (RequestJson.Write(steps).Length is > SyncRequest.BytesMax and var bytes)
             return new(Refusal.TooLarge, $"The change has {bytes} bytes; at most {SyncRequest.BytesMax} are allowed.");
         return steps.Select(Check).FirstOrDefault(refusal => refusal is not null);
+    }
+
+    /// <summary>Identities name the keys once more, which matters for many long keys.</summary>
+    public static Refusal? Check(Change change)
+    {
+        if (change.Steps.Count == 1) return null;
+
+        var sent = new SentChange(change.Run, change.Start, change.Number, change.Steps, Needs: [], Refusal: null);
+        var bytes = RequestJson.Write(sent with { Identities = change.Identities, Creates = change.Creates }).Length;
+        return bytes > NamedBytesMax ? new(Refusal.TooLarge, $"The change has {bytes} bytes; at most {NamedBytesMax} are allowed.") : null;
     }
 
     private static Refusal? Check(Step step)

@@ -17,6 +17,12 @@ internal sealed class ConfirmedTags
 
     public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, HashDigits / 2);
 
+    public static bool IsInAny(string key, IReadOnlySet<string> prefixes)
+    {
+        var hash = HashOf(key);
+        return Enumerable.Range(0, hash.Length + 1).Any(digits => prefixes.Contains(hash[..digits]));
+    }
+
     public Entry? Find(string key) => _byKey.GetValueOrDefault(key);
 
     /// <summary>Adds, replaces or (with null) removes a document.</summary>
@@ -30,7 +36,7 @@ internal sealed class ConfirmedTags
 
         if (document is null) return;
 
-        var entry = new Entry(HashOf(key), key, document.Tag, IsTooLarge: document.Json is null);
+        var entry = new Entry(HashOf(key), key, document.Tag, IsTooLarge: document.Json is null, document.Identity);
         _byKey.Add(key, entry);
         _byHash.Add(entry);
         _rootSum += entry.Tag;
@@ -58,5 +64,5 @@ internal sealed class ConfirmedTags
         return order != 0 ? order : string.CompareOrdinal(one.Key, other.Key);
     }
 
-    public sealed record Entry(string Hash, string Key, ulong Tag, bool IsTooLarge);
+    public sealed record Entry(string Hash, string Key, ulong Tag, bool IsTooLarge, uint? Identity = null);
 }

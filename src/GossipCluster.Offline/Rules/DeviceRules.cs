@@ -12,6 +12,16 @@ internal sealed record DeviceRules
     /// <summary>A range with more documents is sent as a sum.</summary>
     public int ListedTagsMax { get; init; } = 32;
 
+    /// <summary>A shorter document costs less to download than to announce.</summary>
+    public int ExpectedLengthMin { get; init; } = 64;
+
+    public TimeSpan KeepChangesFor { get; init; } = TimeSpan.FromDays(7);
+
+    public long KeptBytesMax { get; init; } = 64 << 20;
+
+    /// <summary>Otherwise it is a device of version 0.5 to the cluster.</summary>
+    public bool OffersVersion2 { get; init; } = true;
+
     /// <summary>Otherwise an acknowledged change is not shown until its documents arrive.</summary>
     public bool KeepsStepsUntilDownload { get; init; } = true;
 
@@ -26,4 +36,28 @@ internal sealed record DeviceRules
 
     /// <summary>Otherwise an edit brings back a document that was deleted after the device had seen it.</summary>
     public bool EditsNeverCreate { get; init; } = true;
+
+    /// <summary>Otherwise a restored cluster never gets the changes that its backup lacks.</summary>
+    public bool KeepsAppliedChanges { get; init; } = true;
+
+    /// <summary>Otherwise a restored cluster applies a change that the application knows as refused.</summary>
+    public bool KeepsRefusals { get; init; } = true;
+
+    /// <summary>Otherwise an applied change that a restored cluster refuses is lost silently.</summary>
+    public bool RevisesOutcomes { get; init; } = true;
+
+    /// <summary>Otherwise a change applies to another document with the same key.</summary>
+    public bool NamesIdentities { get; init; } = true;
+
+    /// <summary>Otherwise a snapshot of memory reuses numbers, and the cluster skips those changes.</summary>
+    public bool NamesIds { get; init; } = true;
+
+    /// <summary>Otherwise a failed change counts twice if two copies of the file repeat it.</summary>
+    public bool NamesRepeats { get; init; } = true;
+
+    /// <summary>Otherwise a download destroys the last copy of what the cluster has lost.</summary>
+    public bool SavesDocuments { get; init; } = true;
+
+    /// <summary>Otherwise offline work is lost when its document leaves the selection.</summary>
+    public bool KeepsChangesOfGoneDocuments { get; init; } = true;
 }

@@ -19,6 +19,7 @@ internal sealed class DocumentView
 
     private readonly SortedList<long, Block> _blocks = new(capacity: 1);
     private List<long>? _numberings;
+    private List<long>? _deletes;
     private int _stepCount;
     private bool _isCached;
     private JsonObject? _cached;
@@ -37,6 +38,9 @@ internal sealed class DocumentView
     /// <summary>The document as the last query has seen it; null if it may have changed since.</summary>
     public JsonElement? Searched { get; set; }
 
+    /// <summary>The id of the last change that deletes the document; 0 if there is none.</summary>
+    public long LastDelete => _deletes is [.., var last] ? last : 0;
+
     /// <summary>Adds a step of the newest change.</summary>
     public void Add(long id, Step step)
     {
@@ -46,6 +50,7 @@ internal sealed class DocumentView
         Searched = null;
         if (step.Kind == StepKind.Create) Creations.Add(id);
         if (step.Kind is StepKind.Create or StepKind.Put || step.StoresWhole) Puts.Add(id);
+        if (step.Kind == StepKind.Delete) _deletes = [.. _deletes ?? [], id];
         if (step.Kind == StepKind.Number) _numberings = [.. _numberings ?? [], id];
         if (step.OnlyDefaults) return;
 
@@ -65,6 +70,7 @@ internal sealed class DocumentView
         if (block.IsEmpty) _blocks.Remove(id / BlockIdsMax);
         Creations.RemoveAll(creation => creation == id);
         Puts.RemoveAll(put => put == id);
+        _deletes?.RemoveAll(delete => delete == id);
         _numberings?.RemoveAll(numbering => numbering == id);
         Invalidate();
     }

@@ -20,13 +20,20 @@ internal sealed class Outbox
 
     public IReadOnlyDictionary<string, DocumentView> Views => _views;
 
+    public Change? Find(long id) => _waiting.GetValueOrDefault(id) ?? _applied.GetValueOrDefault(id) ?? _failed.GetValueOrDefault(id);
+
+    /// <summary>Keeps new changes from getting an id that the file still uses.</summary>
+    public void Reserve(long id) => LastId = Math.Max(LastId, id);
+
     /// <summary>Adds, replaces or (with null) removes a change. A replacement never shows more steps than the old change.</summary>
     public void Store(long id, Change? change)
     {
         if (_waiting.Remove(id, out var old) || _applied.Remove(id, out old) || _failed.Remove(id, out old)) Strike(old, change);
-        else Show(change!);
+        else if (change is { HasFailed: false }) Show(change);
 
         if (change is null) return;
+
+        Reserve(id);
         if (change.HasFailed) _failed.Add(id, change);
         else if (change.State == ChangeState.Applied) _applied.Add(id, change);
         else _waiting.Add(id, change);
@@ -38,7 +45,6 @@ internal sealed class Outbox
     {
         if (change.Id <= LastId) throw new UnreachableException("A new change must follow all others.");
 
-        LastId = change.Id;
         foreach (var step in change.ShownSteps)
         {
             if (!_views.ContainsKey(step.Key)) _views[step.Key] = new DocumentView();

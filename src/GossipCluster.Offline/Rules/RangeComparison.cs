@@ -11,13 +11,13 @@ internal sealed class RangeComparison
     private readonly HashSet<string> _settled = new(StringComparer.Ordinal);
 
     /// <exception cref="InvalidDataException">An answer contradicts itself.</exception>
-    public RangeComparison(ConfirmedTags confirmed, IEnumerable<RangeAnswer> answers)
+    public RangeComparison(ConfirmedTags confirmed, IEnumerable<RangeAnswer> answers, IReadOnlyList<TaggedDocument> expected)
     {
         _confirmed = confirmed;
         foreach (var answer in answers)
         {
             if (answer.Sums is { } sums) Split(answer.Prefix, sums);
-            else Settle(answer);
+            else Settle(answer, expected);
         }
     }
 
@@ -28,11 +28,7 @@ internal sealed class RangeComparison
     public List<string> Differing { get; } = [];
 
     /// <summary>True if the device gets or has this document, or its absence, as of the moment of the reply.</summary>
-    public bool Settles(string key)
-    {
-        var hash = ConfirmedTags.HashOf(key);
-        return Enumerable.Range(0, hash.Length + 1).Any(digits => _settled.Contains(hash[..digits]));
-    }
+    public bool Settles(string key) => ConfirmedTags.IsInAny(key, _settled);
 
     private void Split(string prefix, IReadOnlyList<ulong> sums)
     {
@@ -47,11 +43,14 @@ internal sealed class RangeComparison
         }
     }
 
-    private void Settle(RangeAnswer answer)
+    private void Settle(RangeAnswer answer, IReadOnlyList<TaggedDocument> expected)
     {
+        if (answer.Kept.Any(position => position < 0 || position >= expected.Count))
+            throw new InvalidDataException("The reply refers to a document that the request has not announced.");
+
         _settled.Add(answer.Prefix);
         var gone = answer.Gone.ToHashSet();
-        foreach (var document in answer.Documents)
+        foreach (var document in answer.Documents.Concat(answer.Kept.Select(position => expected[position])))
         {
             if (!ConfirmedTags.HashOf(document.Key).StartsWith(answer.Prefix, StringComparison.Ordinal))
                 throw new InvalidDataException($"The reply has a document outside the range '{answer.Prefix}'.");

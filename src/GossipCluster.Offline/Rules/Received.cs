@@ -4,4 +4,9 @@ namespace GossipCluster.Offline.Rules;
 internal sealed record Received(IReadOnlyList<string> ChangedKeys, IReadOnlyList<Change> Failed)
 {
     public static readonly Received Nothing = new([], []);
+
+    public IReadOnlyList<string> SavedKeys { get; init; } = [];
+
+    /// <summary>The changes that have got a new run and number, because others had taken theirs.</summary>
+    public IReadOnlyList<Change> Moved { get; init; } = [];
 }

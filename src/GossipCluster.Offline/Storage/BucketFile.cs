@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Rules.Recovery;
 
 namespace GossipCluster.Offline.Storage;
 
@@ -17,8 +18,11 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
     {
         var all = new BucketWrite(LoadState());
         foreach (var change in LoadRows("changes", StoredJson.Rows.Change)) all.Changes[change.Id] = change;
+        foreach (var report in LoadRows("reports", StoredJson.Rows.FailureReport)) all.Reports[report.Place] = report;
+        foreach (var saved in LoadRows("saved", StoredJson.Rows.SavedVersion)) all.Saved[saved.Id] = saved;
+        LoadKept(all);
 
-        var documents = file.Query("SELECT key, tag, json, checksum FROM documents WHERE bucket = ?1", IntactDocumentOf, bucket);
+        var documents = file.Query("SELECT key, tag, json, checksum, identity FROM documents WHERE bucket = ?1", IntactDocumentOf, bucket);
         foreach (var document in documents.OfType<TaggedDocument>()) all.Documents[document.Key] = document;
         return all;
     }
@@ -27,12 +31,24 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
         .Query("SELECT json FROM documents WHERE bucket = ?1 AND key = ?2 AND json NOT NULL", row => row.GetString(0), bucket, key)
         .FirstOrDefault();
 
+    public string SavedTextOf(long id) =>
+        file.Query("SELECT document FROM saved WHERE bucket = ?1 AND id = ?2", row => row.GetString(0), bucket, id).Single();
+
+    public IReadOnlyList<Change> KeptChanges(long firstId, long lastId)
+    {
+        const string Select = "SELECT json, checksum FROM kept WHERE bucket = ?1 AND id BETWEEN ?2 AND ?3 ORDER BY id";
+        return [.. file.Query(Select, row => IntactRowOf(row, StoredJson.Rows.Change), bucket, firstId, lastId).OfType<Change>()];
+    }
+
     public void Commit(BucketWrite write) => file.InTransaction(() =>
     {
         var state = JsonSerializer.Serialize(write.State, StoredJson.Rows.BucketState);
         file.Execute(
             "INSERT INTO buckets VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET json = ?2, checksum = ?3", bucket, state, ChecksumOf(state));
-        foreach (var (id, change) in write.Changes) Store(id, change);
+        foreach (var (id, change) in write.Changes) Store("changes", id, change, StoredJson.Rows.Change);
+        foreach (var (id, report) in write.Reports) Store("reports", id, report, StoredJson.Rows.FailureReport);
+        foreach (var (id, kept) in write.Kept) Store(id, kept);
+        foreach (var (id, saved) in write.Saved) Store(id, saved);
         foreach (var (key, document) in write.Documents) Store(key, document);
         Indexes.Update(write.Documents);
     });
@@ -41,17 +57,28 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
     {
         Indexes.Delete();
         file.Execute("UPDATE device SET removed_start = max(removed_start, ?1)", LoadState().Start);
-        foreach (var table in (string[])["buckets", "changes", "documents"]) file.Execute($"DELETE FROM {table} WHERE bucket = ?1", bucket);
+        string[] tables = ["buckets", "changes", "documents", "kept", "reports", "saved"];
+        foreach (var table in tables) file.Execute($"DELETE FROM {table} WHERE bucket = ?1", bucket);
     });
 
     private static long ChecksumOf(string text) => BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
-    private static long ChecksumOf(TaggedDocument document) => ChecksumOf($"{document.Key}{document.Tag:x16}{document.Json}");
+    private static long ChecksumOf(TaggedDocument document) =>
+        ChecksumOf($"{document.Key}{document.Tag:x16}{document.Json}{document.Identity:x8}");
+
+    private static T? IntactRowOf<T>(SqliteStatement row, JsonTypeInfo<T> contract)
+    {
+        var json = row.GetString(0);
+        return ChecksumOf(json) == row.GetInt64(1) ? JsonSerializer.Deserialize(json, contract) : default;
+    }
 
     /// <summary>A damaged document counts as missing, so the next sync downloads it again.</summary>
     private static TaggedDocument? IntactDocumentOf(SqliteStatement row)
     {
-        var document = new TaggedDocument(row.GetString(0), (ulong)row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2));
+        var document = new TaggedDocument(row.GetString(0), (ulong)row.GetInt64(1), row.IsDBNull(2) ? null : row.GetString(2))
+        {
+            Identity = row.IsDBNull(4) ? null : (uint)row.GetInt64(4),
+        };
         if (ChecksumOf(document) != row.GetInt64(3)) return null;
         return document.Json is null ? document : document with { Json = string.Empty };
     }
@@ -60,29 +87,47 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
     private BucketState LoadState() => LoadRows("buckets", StoredJson.Rows.BucketState).FirstOrDefault()
         ?? BucketState.New with { Start = file.NumberOf("SELECT removed_start FROM device") };
 
-    private List<T> LoadRows<T>(string table, JsonTypeInfo<T> contract)
-    {
-        return file.Query($"SELECT json, checksum FROM {table} WHERE bucket = ?1", Parse, bucket);
+    private List<T> LoadRows<T>(string table, JsonTypeInfo<T> contract, string condition = "TRUE") => file.Query(
+        $"SELECT json, checksum FROM {table} WHERE bucket = ?1 AND {condition}",
+        row => IntactRowOf(row, contract) ?? throw file.Damaged($"a row of the table '{table}' has a wrong checksum"),
+        bucket);
 
-        T Parse(SqliteStatement row)
-        {
-            var json = row.GetString(0);
-            if (ChecksumOf(json) != row.GetInt64(1)) throw file.Damaged($"a row of the table '{table}' has a wrong checksum");
-            return JsonSerializer.Deserialize(json, contract)!;
-        }
+    private void LoadKept(BucketWrite all)
+    {
+        var sizes = file.Query(
+            "SELECT id, age, bytes FROM kept WHERE bucket = ?1", row => (row.GetInt64(0), row.GetInt64(1), row.GetInt64(2)), bucket);
+        var resent = LoadRows("kept", StoredJson.Rows.Change, "is_resent").ToDictionary(change => change.Id);
+        foreach (var (id, age, bytes) in sizes) all.Kept[id] = new KeptChange(TimeSpan.FromTicks(age), bytes, resent.GetValueOrDefault(id));
     }
 
-    private void Store(long id, Change? change)
+    private void DeleteRow(string table, long id) => file.Execute($"DELETE FROM {table} WHERE bucket = ?1 AND id = ?2", bucket, id);
+
+    private void Store<T>(string table, long id, T? row, JsonTypeInfo<T> contract)
     {
-        var json = change is null ? null : JsonSerializer.Serialize(change, StoredJson.Rows.Change);
-        if (json is null) file.Execute("DELETE FROM changes WHERE bucket = ?1 AND id = ?2", bucket, id);
-        else file.Execute("REPLACE INTO changes VALUES (?1, ?2, ?3, ?4)", bucket, id, json, ChecksumOf(json));
+        var json = row is null ? null : JsonSerializer.Serialize(row, contract);
+        if (json is null) DeleteRow(table, id);
+        else file.Execute($"REPLACE INTO {table} VALUES (?1, ?2, ?3, ?4)", bucket, id, json, ChecksumOf(json));
+    }
+
+    private void Store(long id, KeptChange? kept)
+    {
+        const string Replace = "REPLACE INTO kept VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7)";
+        var json = kept is null ? null : JsonSerializer.Serialize(kept.Change!, StoredJson.Rows.Change);
+        if (json is null) DeleteRow("kept", id);
+        else file.Execute(Replace, bucket, id, kept!.Age.Ticks, kept.Bytes, kept.IsResent ? 1L : 0L, json, ChecksumOf(json));
+    }
+
+    private void Store(long id, SavedVersion? saved)
+    {
+        var json = saved is null ? null : JsonSerializer.Serialize(saved, StoredJson.Rows.SavedVersion);
+        if (json is null) DeleteRow("saved", id);
+        else file.Execute("REPLACE INTO saved VALUES (?1, ?2, ?3, ?4, ?5)", bucket, id, json, ChecksumOf(json), saved!.Json);
     }
 
     private void Store(string key, TaggedDocument? document)
     {
-        const string Replace = "REPLACE INTO documents (bucket, key, tag, json, checksum) VALUES (?1, ?2, ?3, ?4, ?5)";
+        const string Replace = "REPLACE INTO documents VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
         if (document is null) file.Execute("DELETE FROM documents WHERE bucket = ?1 AND key = ?2", bucket, key);
-        else file.Execute(Replace, bucket, key, (long)document.Tag, document.Json, ChecksumOf(document));
+        else file.Execute(Replace, bucket, key, (long)document.Tag, document.Json, ChecksumOf(document), (long?)document.Identity);
     }
 }

@@ -1,7 +1,9 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Rules.Recovery;
 
 namespace GossipCluster.Offline.Storage;
 
@@ -9,11 +11,14 @@ namespace GossipCluster.Offline.Storage;
 [JsonSourceGenerationOptions(UseStringEnumConverter = true)]
 [JsonSerializable(typeof(BucketState))]
 [JsonSerializable(typeof(Change))]
+[JsonSerializable(typeof(FailureReport))]
+[JsonSerializable(typeof(SavedVersion))]
 internal sealed partial class StoredJson : JsonSerializerContext
 {
     public static StoredJson Rows { get; } = new(new JsonSerializerOptions
     {
         PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
+        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     });
 }

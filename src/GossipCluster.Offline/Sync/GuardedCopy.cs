@@ -38,6 +38,13 @@ internal sealed class GuardedCopy(BucketCopy copy, Lock fileLock)
         lock (fileLock) _isClosed = true;
     }
 
-    private static OfflineStatus StatusOf(BucketCopy copy, OfflineStatus before) =>
-        before with { WaitingCount = copy.WaitingCount, FailedCount = copy.FailedCount, LastSync = copy.LastSync, Reset = copy.Reset };
+    private static OfflineStatus StatusOf(BucketCopy copy, OfflineStatus before) => before with
+    {
+        WaitingCount = copy.WaitingCount + copy.Stored.Kept.LostCount,
+        FailedCount = copy.FailedCount,
+        SavedCount = copy.Stored.Saved.All.Count,
+        IsRecovering = copy.State.IsRecovering,
+        LastSync = copy.LastSync,
+        Reset = copy.Reset,
+    };
 }

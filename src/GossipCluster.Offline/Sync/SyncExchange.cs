@@ -1,3 +1,4 @@
+using System.Net;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
@@ -8,6 +9,7 @@ namespace GossipCluster.Offline.Sync;
 internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint endpoint, TimeProvider clock, Action<Received> report)
 {
     private readonly UploadPace _pace = new();
+    private readonly long _opened = clock.GetTimestamp();
 
     public int UploadBytesMax => _pace.BytesMax;
 
@@ -15,11 +17,20 @@ internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint
     public async Task<bool> RunAsync(SyncRequest request, CancellationToken cancel)
     {
         var reply = await SendAsync(request, cancel);
-        var received = copy.Use(rules => rules.Receive(request, reply, clock.GetUtcNow()));
+        var received = copy.Use(rules => rules.Receive(request, reply, clock.GetUtcNow(), clock.GetElapsedTime(_opened)));
+        if (copy.Status.Reset != ResetCause.None && reply.Era != request.Era) throw BackupIsTooOld();
+
         copy.NoteConnection(isOnline: true, copy.Status.LastError);
         report(received);
-        return received.ChangedKeys.Count > 0 || reply.Ranges.Any(range => range.Sums is not null);
+        return received.ChangedKeys.Count > 0 || reply.Revision != request.Revision || reply.Ranges.Any(range => range.Sums is not null);
     }
+
+    private static GossipClusterException BackupIsTooOld() =>
+        new(Failure.Refused, "The cluster was restored from a backup that is older than the changes that this device has kept.")
+        {
+            Title = Refusal.MarkLost,
+            Status = HttpStatusCode.Conflict,
+        };
 
     private async Task<SyncReply> SendAsync(SyncRequest request, CancellationToken cancel)
     {
@@ -27,13 +38,13 @@ internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint
         {
             return await endpoint.SendAsync(bucket, request, _pace, cancel);
         }
-        catch (Exception failed) when (request.WaitSeconds == 0)
+        catch (Exception failed) when (request is { WaitSeconds: 0, Failed: [] })
         {
-            // A long poll that fails says little. The request after it decides.
+            // A long poll or a report that fails says little. The request after it decides.
             var title = (failed as GossipClusterException)?.Title;
-            var isOnline = title == "too-many-requests" || (title == Refusal.BadSync && request.IsExtended);
+            var isOnline = title is "too-many-requests" or Refusal.UnsupportedVersion || (title == Refusal.BadSync && request.IsExtended);
             copy.NoteConnection(isOnline, copy.Status.LastError);
-            if (title == "mark-lost") copy.Use(rules => rules.ReceiveReset(request, ResetCause.MarkLost));
+            if (title == Refusal.MarkLost) copy.Use(rules => rules.ReceiveReset(request, ResetCause.MarkLost));
             if (title == "bucket-restored") copy.Use(rules => rules.ReceiveReset(request, ResetCause.BucketRestored));
             throw;
         }

@@ -92,6 +92,7 @@ internal sealed class SyncLoop(GuardedCopy copy, SyncExchange exchange, OfflineO
     /// <summary>Receives changes as they happen. Returns when a round is needed.</summary>
     private async Task PollAsync(CancellationToken cancel)
     {
+        var began = options.Clock.GetTimestamp();
         while (copy.Use(rules => rules.IsSettled))
         {
             var started = options.Clock.GetTimestamp();
@@ -99,7 +100,9 @@ internal sealed class SyncLoop(GuardedCopy copy, SyncExchange exchange, OfflineO
             {
                 var request = copy.Use(rules => rules.NextRequest(_pace.WaitSeconds, uploads: false));
                 if (request.WaitSeconds == 0) return;
-                if (await exchange.RunAsync(request, cancel)) continue;
+                var hasAdvanced = await exchange.RunAsync(request, cancel);
+                if (options.Clock.GetElapsedTime(began) >= options.LongPoll && copy.Use(rules => rules.Stored.Reports.Count > 0)) return;
+                if (hasAdvanced) continue;
                 if (copy.Use(rules => rules.IsComparing)) return;
                 _pace.PollEnded();
             }

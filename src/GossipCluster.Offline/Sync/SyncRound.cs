@@ -25,6 +25,7 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
     public async Task RunAsync(CancellationToken cancel)
     {
         copy.Use(rules => rules.OfferExtendedSteps());
+        copy.Use(rules => rules.OfferVersion2());
         var lastId = copy.Use(rules => rules.LastId);
         var isDone = false;
         while (!isDone)
@@ -32,10 +33,11 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
             var request = copy.Use(rules => rules.NextRequest(uploads: _uploadError is null, uploadBytesMax: exchange.UploadBytesMax));
             if (!await TrySendAsync(request, cancel)) continue;
 
-            var isUploading = _uploadError is null && copy.Use(rules => rules.HasOutboxUpTo(lastId));
-            isDone = !isUploading && !copy.Use(rules => rules.IsComparing);
+            var isUploading = _uploadError is null && copy.Use(rules => rules.HasOutboxUpTo(Math.Max(lastId, rules.LastAttemptId)));
+            isDone = !isUploading && copy.Use(rules => rules.IsUpToDate || rules.IsResending);
         }
 
+        await ReportFailuresAsync(cancel);
         if (_uploadError is not null) ExceptionDispatchInfo.Throw(_uploadError);
         copy.NoteConnection(isOnline: true, error: null);
     }
@@ -69,6 +71,11 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
             _rateWaitsLeft--;
             await Task.Delay(pause, clock, cancel);
         }
+        catch (GossipClusterException failed) when (failed.Title == Refusal.UnsupportedVersion && request.Version == 2)
+        {
+            if (!copy.Use(rules => rules.FallBackToVersion1()))
+                throw failed.Saying($"This file has synced with version 0.6, and waits until the server has that again. {failed.Sentence}");
+        }
         catch (GossipClusterException failed) when (failed.Title == Refusal.BadSync && request.IsExtended)
         {
             if (!copy.Use(rules => rules.FallBack()))
@@ -82,6 +89,25 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
         }
 
         return false;
+    }
+
+    /// <summary>Reports that do not pass wait for the next round. The sync has succeeded all the same.</summary>
+    private async Task ReportFailuresAsync(CancellationToken cancel)
+    {
+        while (copy.Use(rules => rules.NextReports()) is { } request)
+        {
+            try
+            {
+                var count = copy.Use(rules => rules.Stored.Reports.Count);
+                await exchange.RunAsync(request, cancel);
+                if (copy.Use(rules => rules.Stored.Reports.Count) >= count) return;
+            }
+            catch (Exception failed) when (!cancel.IsCancellationRequested)
+            {
+                var isTooLarge = failed is GossipClusterException { Status: HttpStatusCode.RequestEntityTooLarge };
+                if (!copy.Use(rules => rules.Stored.Reports.Shrink(request.Failed, isTooLarge))) return;
+            }
+        }
     }
 
     private async Task NoteReplyAsync(bool hasAdvanced, CancellationToken cancel)

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Client.Differences;
 using GossipCluster.Client.Edits;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
@@ -16,40 +17,60 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     /// <summary>True if <see cref="FitTo"/> runs a callback of the application, which must not hold the lock of the file.</summary>
     public bool CallsBack { get; init; }
 
+    public bool HasInitial { get; init; }
+
+    /// <inheritdoc cref="Step.Class"/>
+    public static string ClassOf<T>() => typeof(T).ToString();
+
     public static TypedWrite Of(Step step) => new(step.Key, _ => [step]);
 
+    public static TypedWrite Put<T>(string key, T document, DocumentJson json, bool guardsValues)
+    {
+        var put = Step.Put(key, json.WriteAt(key, document)) with { Class = ClassOf<T>() };
+        return new TypedWrite(key, shown => guardsValues && shown is not null ? [GuardOf(shown), put] : [put]);
+
+        Step GuardOf(JsonObject shown) => Step.Edit(key, EditStep.JsonOf([Slot.GuardOf(shown, string.Empty)])) with { Class = put.Class };
+    }
+
     /// <summary>The first write does nothing, unless a stored value needs a repair before it can take the change.</summary>
-    public static TypedWrite[] Update<T>(string key, JsonObject? initial, Action<DocumentChange<T>> change, DocumentJson json)
+    public static TypedWrite[] Update<T>(
+        string key, JsonObject? initial, Action<DocumentChange<T>> change, DocumentJson json, bool guardsValues = false)
     {
         KeyPrefixAttribute.RequireFor(typeof(T), key);
         var typed = DocumentChange<T>.Of(change, json);
-        return
-        [
-            new TypedWrite(key, RepairOf),
-            new TypedWrite(key, shown => StepsOf(typed.FitTo(shown ?? initial).Steps, shown), new DocumentClass(typeof(T), json)),
-        ];
+        var write = new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { HasInitial = initial is not null };
+        return [new TypedWrite(key, RepairOf), write];
+
+        Step[] Fit(JsonObject? shown)
+        {
+            var steps = Parse(typed.FitTo(shown ?? initial).Steps, initial);
+            if (typed.HasGuards) return StepsOf(steps, shown);
+
+            var fitted = StepsOf(guardsValues ? ValueGuards.AddTo(steps, shown, _ => true) : steps, shown);
+            fitted[^1] = fitted[^1] with { Class = ClassOf<T>() };
+            return fitted;
+        }
 
         Step[] RepairOf(JsonObject? shown) => typed.FitTo(shown ?? initial).Repair is { } repair
-            ? [.. StepsOf(repair, shown).Select(step => step with { IsRepair = true })]
+            ? [.. StepsOf(Parse(repair, initial), shown).Select(step => step with { IsRepair = true, Class = ClassOf<T>() })]
             : [];
 
-        Step[] StepsOf(DocumentSteps fitted, JsonObject? shown)
+        Step[] StepsOf(IReadOnlyList<EditStep> steps, JsonObject? shown)
         {
-            var steps = Parse(fitted, initial);
-
             // A rule for basic steps expects no default beside an increment or an append.
             var basic = steps.Where(step => !step.IsMemberDefault || !steps.Any(write => write.IsWrite && write.Pointer == step.Pointer));
             return new EditForms(key, shown, json.ConstantsOf(typeof(T))).StepsOf(steps, [.. basic], EditMode.Merge);
         }
     }
 
-    public static TypedWrite Edit<T>(string bucket, string key, T? initial, Func<T, T> edit, EditMode mode, DocumentJson json)
+    public static TypedWrite Edit<T>(
+        string bucket, string key, T? initial, Func<T, T> edit, EditMode mode, DocumentJson json, bool guardsValues = false)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(edit);
         KeyPrefixAttribute.Require(key, initial);
         edit = KeyPrefixAttribute.Guard(key, edit);
-        return new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { CallsBack = true };
+        return new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { CallsBack = true, HasInitial = initial is not null };
 
         Step[] Fit(JsonObject? shown)
         {
@@ -65,11 +86,23 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
             var forms = new EditForms(key, shown, json.ConstantsOf(edited.GetType()));
             if (!difference.IsChanged) return forms.DefaultsOf(steps);
 
-            var fitted = forms.StepsOf(steps, Parse(difference.ForDevice(mode, StepForm.Older), creation), mode);
-            if (AssignedBy(steps) is [_, ..] assigned) fitted[^1] = fitted[^1] with { Assigned = assigned };
+            var basic = Parse(difference.ForDevice(mode, StepForm.Older), creation);
+            var assigned = AssignedBy(steps);
+            if (guardsValues && mode != EditMode.LaterWins)
+            {
+                var checks = difference.Plan(EditRoute.Device, StepForm.Current).Checks;
+                var replaced = checks.Select(check => check.Place.Pointer).ToHashSet(StringComparer.Ordinal);
+                steps = ValueGuards.AddTo(steps, shown, replaced.Contains);
+                basic = ValueGuards.AddTo(basic, shown, replaced.Contains);
+            }
+
+            var fitted = forms.StepsOf(steps, basic, mode);
+            fitted[^1] = fitted[^1] with { Assigned = assigned is [] ? null : assigned, Class = ClassOf<T>() };
             return fitted;
         }
     }
+
+    public TypedWrite Recreating() => this with { FitTo = shown => [.. FitTo(shown).Select(step => step with { Recreates = true })] };
 
     /// <summary>Outside elements, a difference guards a scalar if the object around it was assigned.</summary>
     private static string[] AssignedBy(IReadOnlyList<EditStep> steps)

@@ -1,0 +1,108 @@
+using GossipCluster.Client;
+using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules.Recovery;
+
+namespace GossipCluster.Offline.Rules;
+
+/// <content>What becomes of failed changes and saved documents.</content>
+internal sealed partial class BucketCopy
+{
+    /// <summary>The newest change that the device has made by itself. A sync also waits for that.</summary>
+    public long LastAttemptId { get; private set; }
+
+    public IReadOnlyList<long> ParkedIds() => [.. Failed.Where(change => change.IsParked).Select(change => change.Id)];
+
+    /// <inheritdoc cref="StoredBucket.LacksBase"/>
+    public bool LacksBase(Change change) => Stored.LacksBase(change);
+
+    /// <summary>Replaces a failed change with a new one that has its steps. Returns null if it is gone.</summary>
+    public Change? Repeat(long id, DateTimeOffset now)
+    {
+        if (!_outbox.Failed.TryGetValue(id, out var failed)) return null;
+        if (LacksBase(failed)) throw Refusal.LacksBase.ToException();
+
+        var repeat = Draft(failed.Steps, now, [failed]);
+        return Enqueue(failed.Refusal?.Error == Refusal.Repeated ? repeat with { Repeats = null } : repeat, [failed]);
+    }
+
+    /// <summary>Repeats a parked change if its documents are back, and it fits them. Returns null otherwise.</summary>
+    public Change? RepeatParked(long id, DateTimeOffset now)
+    {
+        if (!IsUpToDate || _outbox.Failed.GetValueOrDefault(id) is not { IsParked: true } parked) return null;
+
+        var parking = new Parking(Stored);
+        if (parking.IsSuperseded(parked))
+        {
+            Stored.Commit(new BucketWrite(State) { Changes = { [id] = parked with { IsParked = false } } });
+            return null;
+        }
+
+        try
+        {
+            return parking.HasDocumentsOf(parked) ? Resolve([parked], parked.Steps, now) : null;
+        }
+        catch (GossipClusterException)
+        {
+            // The change of another device that it builds on is still missing.
+            return null;
+        }
+    }
+
+    /// <summary>Replaces failed changes with one new change, in one write. Returns null if there are no steps for it.</summary>
+    /// <exception cref="GossipClusterException">The steps do not fit the documents that the device shows.</exception>
+    public Change? Resolve(IReadOnlyList<Change> failed, IReadOnlyList<Step> steps, DateTimeOffset now)
+    {
+        if (steps.All(step => step.OnlyDefaults))
+        {
+            Dismiss(failed);
+            return null;
+        }
+
+        var attempt = Draft(steps, now, failed) with { Attempts = failed.Max(change => change.Attempts) + 1 };
+        if (failed is [{ IsParked: true } parked]) attempt = attempt with { AtRestore = parked.AtRestore, MadeAt = parked.MadeAt };
+        Enqueue(attempt, failed);
+        LastAttemptId = attempt.Id;
+        return attempt;
+    }
+
+    public bool Dismiss(long id)
+    {
+        if (!_outbox.Failed.TryGetValue(id, out var failed)) return false;
+
+        Dismiss([failed]);
+        return true;
+    }
+
+    public void DismissSaved(IEnumerable<long> ids)
+    {
+        var write = new BucketWrite(State);
+        foreach (var id in ids.Where(Stored.Saved.Has)) write.Saved[id] = null;
+        Stored.Commit(write);
+    }
+
+    private void Dismiss(IReadOnlyList<Change> failed)
+    {
+        var write = new BucketWrite(State);
+        RemoveFailed(failed, repeat: null, write);
+        Stored.Commit(write);
+    }
+
+    /// <summary>Deletes failed changes. Their followers then build on the <paramref name="repeat"/>, if there is one.</summary>
+    private void RemoveFailed(IReadOnlyList<Change> changes, Change? repeat, BucketWrite write)
+    {
+        foreach (var failed in changes)
+        {
+            write.Changes[failed.Id] = null;
+            if (repeat is not null) Stored.Reports.NoteRepeat(failed.Id, write);
+            if (repeat is null && failed.State != ChangeState.Refused) continue;
+
+            foreach (var follower in Failed.Concat(Waiting).Where(one => one.Follows.Contains(failed.Id)))
+            {
+                var updated = repeat is null
+                    ? follower with { HasLostBase = true, IsParked = false }
+                    : follower with { Follows = [.. follower.Follows, repeat.Id] };
+                write.Changes.TryAdd(follower.Id, updated);
+            }
+        }
+    }
+}

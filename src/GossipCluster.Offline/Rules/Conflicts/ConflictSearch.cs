@@ -1,0 +1,73 @@
+using GossipCluster.Client;
+using GossipCluster.Offline.Protocol;
+
+namespace GossipCluster.Offline.Rules.Conflicts;
+
+/// <summary>Finds the refused changes that handlers of some classes can resolve (docs/design.md#0097).</summary>
+internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> hasHandler)
+{
+    private readonly DocumentIdentities _identities = new(stored);
+
+    /// <summary>Changes are in one group if they write the same document of such a class, or if one builds on the other.</summary>
+    public List<ConflictGroup> Groups()
+    {
+        Dictionary<long, List<Change>> groups = [];
+        Dictionary<string, long> lastByKey = new(StringComparer.Ordinal);
+        foreach (var change in stored.Outbox.Failed.Values.Where(IsConflict))
+        {
+            var bases = change.Follows.Where(stored.Outbox.Failed.ContainsKey).ToList();
+            if (!bases.TrueForAll(groups.ContainsKey) || (bases is [] && change.Refusal!.Error == Refusal.FollowsRefused.Error)) continue;
+
+            var related = bases.Concat(HandledKeysOf(change).Where(lastByKey.ContainsKey).Select(key => lastByKey[key]));
+            Join(change, [.. related.Select(id => groups[id]).Distinct()], groups);
+            foreach (var key in HandledKeysOf(change)) lastByKey[key] = change.Id;
+        }
+
+        if (lastByKey.Count == 0) return [];
+
+        var followed = stored.Outbox.Waiting.Values.SelectMany(change => change.Follows).ToHashSet();
+        var applied = new Lazy<ILookup<string, Change>>(() => AppliedFrom(groups.Keys.Min()));
+        return
+        [
+            .. from changes in groups.Values.Distinct()
+               let keys = changes.SelectMany(HandledKeysOf).ToList()
+               where keys.Count > 0
+               let mayGrow = keys.Exists(stored.Outbox.Views.ContainsKey) || changes.Exists(change => followed.Contains(change.Id))
+               select new ConflictGroup(stored, [.. changes.OrderBy(change => change.Id)], applied) { MayGrow = mayGrow },
+        ];
+    }
+
+    private static void Join(Change change, List<List<Change>> related, Dictionary<long, List<Change>> groups)
+    {
+        var joined = related.MaxBy(group => group.Count) ?? [];
+        foreach (var member in related.Where(group => group != joined).SelectMany(group => group).Append(change))
+        {
+            joined.Add(member);
+            groups[member.Id] = joined;
+        }
+    }
+
+    private IEnumerable<string> HandledKeysOf(Change change) =>
+        change.Steps.Where(step => step.Class is { } name && hasHandler(name)).Select(step => step.Key);
+
+    private bool IsConflict(Change change)
+    {
+        if (change is not { Refusal.Error: var error, Starts: not null, IsParked: false, HasLostBase: false }) return false;
+        if (change.Attempts >= Change.AttemptsMax) return false;
+
+        // A guard of the application, such as a least stock, decides about its whole transaction. No handler overrules it.
+        if (change.Steps.Any(step => step is { Kind: StepKind.Edit, OnlyDefaults: false, Class: null })) return false;
+        if (error == Refusal.FollowsRefused.Error) return change.Keys().All(key => !stored.Exists(key) || MayBeSame(change, key));
+        if (!change.Keys().All(key => MayBeSame(change, key))) return false;
+
+        var hasReturnedToSelection = error == Problem.NotFound && change is { Attempts: 0, Identities: not null };
+        return hasReturnedToSelection || error is Problem.GuardFailed or Problem.DocumentMismatch;
+    }
+
+    private bool MayBeSame(Change change, string key) =>
+        DocumentIdentities.Find(change.Identities, key) is not { } named || _identities.Of(key) == named;
+
+    private ILookup<string, Change> AppliedFrom(long id) => stored.Kept.From(id)
+        .SelectMany(change => change.Keys(), (change, key) => (change, key))
+        .ToLookup(entry => entry.key, entry => entry.change, StringComparer.Ordinal);
+}
