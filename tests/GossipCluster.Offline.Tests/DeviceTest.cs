@@ -25,8 +25,6 @@ public abstract class DeviceTest : IAsyncLifetime
         builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, port => listen?.Invoke(port)));
         builder.Services.AddRoutingCore().AddSingleton(Node.Client);
         _app = builder.Build();
-        var options = new OfflineEndpointOptions { UserName = _ => User, RequestsPerSecond = 10_000 };
-        _app.MapGossipOffline("/sync", "shops", _ => Access, options);
         Http = new HttpClient(Link);
     }
 
@@ -47,12 +45,16 @@ public abstract class DeviceTest : IAsyncLifetime
 
     protected OfflineAccess Access { get; set; } = OfflineAccess.Write;
 
+    protected virtual Func<OfflineFailure, CancellationToken, Task>? OnFailedChange => null;
+
     protected string Url => _app.Urls.Single();
 
     protected DocumentType Cluster => new(Node.Client, "shops");
 
     public async ValueTask InitializeAsync()
     {
+        var options = new OfflineEndpointOptions { UserName = _ => User, RequestsPerSecond = 10_000, OnFailedChange = OnFailedChange };
+        _app.MapGossipOffline("/sync", "shops", _ => Access, options);
         await Node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);
         await _app.StartAsync(Cancel);
         Http.BaseAddress = new Uri(Url);

@@ -17,6 +17,14 @@ public sealed class Link() : DelegatingHandler(new SocketsHttpHandler { UseProxy
     public static HttpResponseMessage Answer(int status, string body = "") =>
         new((HttpStatusCode)status) { Content = new StringContent(body) };
 
+    /// <summary>A <see cref="Proxy"/> that imitates a server of version 0.5.</summary>
+    public static HttpResponseMessage? RefuseVersion2(JsonObject request) => (int?)request["version"] == 1
+        ? null
+        : new(HttpStatusCode.BadRequest)
+        {
+            Content = new StringContent("""{"title":"unsupported-version","status":400}""", null, "application/problem+json"),
+        };
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         var body = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!.AsObject();

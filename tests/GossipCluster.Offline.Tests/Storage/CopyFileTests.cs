@@ -12,7 +12,7 @@ public sealed class CopyFileTests : DeviceTest
     public async Task A_file_of_format_1_opens_whole()
     {
         Execute(await File.ReadAllTextAsync($"{Repository}/tests/GossipCluster.Offline.Tests/Storage/Format1.sql", Cancel));
-        Link.Proxy = _ => Link.Answer(401);
+        Link.Proxy = sent => Link.RefuseVersion2(sent) ?? Link.Answer(401);
 
         var shop = await StartAsync();
         await CountAsync(shop, 1_000);
@@ -22,7 +22,7 @@ public sealed class CopyFileTests : DeviceTest
         Assert.Equal(["large", "totals"], shop.Keys());
         Assert.Equal([("forbidden", 2027), ("uncertain", 2027)], shop.FailedChanges().Select(one => (one.Error, one.MadeAt.Year)));
         Assert.Equal(2027, shop.Status.LastSync?.Year);
-        var request = Link.Requests.Single();
+        var request = Link.Requests.Last();
         Assert.Equal(4, (int?)request["changes"]![3]!["start"]);
         request["changes"]!.AsArray().RemoveAt(3);
         Assert.Equal(

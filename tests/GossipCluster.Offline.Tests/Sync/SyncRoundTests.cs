@@ -227,6 +227,7 @@ public sealed class SyncRoundTests : DeviceTest
         await shop.SyncAsync(Cancel);
 
         Assert.Equal(21, CountIn(shop));
+        Assert.Equal(50, Assert.Single(shop.SavedDocuments()).Read<Totals>().Count);
     }
 
     private async Task LoseReplyAsync(OfflineBucket shop)

@@ -1,0 +1,79 @@
+using System.Collections.Concurrent;
+using GossipCluster.Extensions;
+
+namespace GossipCluster.Offline.Tests.Rules;
+
+public sealed class FailureReportsTests : DeviceTest
+{
+    private readonly ConcurrentQueue<OfflineFailure> _told = [];
+    private volatile bool _rejectsPoison = true;
+
+    protected override Func<OfflineFailure, CancellationToken, Task> OnFailedChange => (failure, _) =>
+    {
+        if (_rejectsPoison && failure.Operations?.Contains("poison", StringComparison.Ordinal) == true) throw new IOException("No.");
+
+        _told.Enqueue(failure);
+        return Task.CompletedTask;
+    };
+
+    [Fact]
+    public async Task The_web_application_learns_of_a_change_that_was_dismissed_before_a_restart()
+    {
+        Link.Proxy = request => request.ContainsKey("failed") ? Link.Answer(502) : null;
+        var shop = await FailAsync("lost work");
+        await shop.DismissAsync(shop.FailedChanges()[0], Cancel);
+        Assert.True(_told.IsEmpty && shop.Status is { IsOnline: true, LastError: null });
+
+        Link.Proxy = null;
+        await StartSyncedAsync();
+        await StartSyncedAsync();
+
+        Assert.Contains("lost work", Assert.Single(_told).Operations, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_report_for_which_the_handler_throws_holds_up_nothing_and_comes_again()
+    {
+        await FailAsync("poison");
+        await FailAsync("harmless");
+        Assert.Single(_told.DistinctBy(failure => failure.Id));
+
+        await StartSyncedAsync(options: new() { LongPoll = TimeSpan.FromSeconds(1) });
+        _rejectsPoison = false;
+
+        await UntilAsync(() => _told.DistinctBy(failure => failure.Id).Count() == 2);
+    }
+
+    [Fact]
+    public async Task A_change_that_is_too_large_for_a_proxy_is_reported_without_its_content()
+    {
+        Link.Proxy = request => request.ToJsonString().Length > 2_000 ? Link.Answer(413) : null;
+
+        await FailAsync(new string('x', 3_000));
+
+        Assert.Empty(Assert.Single(_told).Steps);
+    }
+
+    [Fact]
+    public async Task A_resolved_conflict_is_reported_as_repeated()
+    {
+        await StoreAsync("order", """{"note":"old"}""");
+        var shop = await StartSyncedAsync();
+        shop.OnConflict<Order>(conflict => conflict.Merged);
+        await shop.EditAsync<Order>("order", order => order.Note = "mine", cancel: Cancel);
+        await StoreAsync("order", """{"note":"theirs"}""");
+
+        await shop.SyncAsync(Cancel);
+
+        Assert.True(Assert.Single(_told) is { Error: "guard-failed", IsRepeated: true });
+    }
+
+    private async Task<OfflineBucket> FailAsync(string note)
+    {
+        Access = OfflineAccess.Read;
+        var shop = await StartAsync();
+        await shop.CreateAsync("order", new Order { Note = note }, Cancel);
+        await shop.SyncAsync(Cancel);
+        return shop;
+    }
+}
