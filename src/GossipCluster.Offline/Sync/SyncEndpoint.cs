@@ -32,6 +32,7 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
         try
         {
             var reply = await ReplyToAsync(message, request, options.RequestTimeout + wait + extraTime, cancel);
+            _versions.NoteReply(message.Version);
             if (request.Changes.Count > 0) pace.Passed(body.Length, options.Clock.GetElapsedTime(started));
             return reply;
         }
@@ -41,7 +42,7 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
             if (options.Clock.GetElapsedTime(started) > wait + PollDelayMax) _versions.NoteSilence(message.Version);
             throw;
         }
-        catch (Exception failed) when (MayRejectVersion(failed) && _versions.IsFallback(message.Version))
+        catch (Exception failed) when (MayRejectVersion(failed) && _versions.IsUnprovenFallback(message.Version))
         {
             _versions.NoteRejection();
             return await SendAsync(bucket, request, pace, cancel);
@@ -59,7 +60,8 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
 
     private static bool MayRejectVersion(Exception failed) =>
         failed is GossipClusterException { Title: null, Status: HttpStatusCode.BadRequest or HttpStatusCode.HttpVersionNotSupported }
-        || failed.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse };
+        || failed.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse }
+        || failed.InnerException is HttpRequestException { InnerException: IOException };
 
     /// <summary>A client that follows the status 301, 302 or 303 sends a GET without the body. Its answer would hide the cause.</summary>
     private static void RequireNoRedirect(HttpResponseMessage response)

@@ -14,6 +14,7 @@ internal sealed class VersionChoice(HttpClient http, Uri address, TimeProvider c
     private static readonly TimeSpan DetourTime = TimeSpan.FromMinutes(5);
 
     private volatile Detour? _detour;
+    private volatile bool _hasHttp11Worked;
 
     private bool MayChoose => address.Scheme != Uri.UriSchemeHttp && http.DefaultVersionPolicy == HttpVersionPolicy.RequestVersionOrLower;
 
@@ -30,7 +31,12 @@ internal sealed class VersionChoice(HttpClient http, Uri address, TimeProvider c
         if (used == HttpVersion.Version20) _detour = new Detour(HttpVersion.Version11, clock.GetTimestamp());
     }
 
-    public bool IsFallback(Version used) => MayChoose && used == HttpVersion.Version11;
+    public void NoteReply(Version used)
+    {
+        if (used == HttpVersion.Version11) _hasHttp11Worked = true;
+    }
+
+    public bool IsUnprovenFallback(Version used) => MayChoose && used == HttpVersion.Version11 && !_hasHttp11Worked;
 
     /// <summary>A server may take only HTTP/2.</summary>
     public void NoteRejection() => _detour = new Detour(HttpVersion.Version20, clock.GetTimestamp());

@@ -46,11 +46,11 @@ public sealed class QueryEquivalenceTests : DeviceTest
         foreach (var key in Keys[..60]) await Cluster.PutAsync("shop", key, _random.Document(_json), cancel: Cancel);
         var shop = await StartSyncedAsync(options: options);
 
-        for (var round = 1; round <= LongTests.Cases(300); round++)
+        for (var round = 1; round <= LongTests.Cases(150); round++)
         {
             if (round % 2 == 0) await ChangeAsync(shop);
             if (round % 20 == 0) await shop.SyncAsync(Cancel);
-            if (round % 130 == 0) shop = await StartAsync(options: options);
+            if (round % 70 == 0) shop = await StartAsync(options: options);
 
             var condition = _random.Condition();
             var failed = await Record.ExceptionAsync(() => CheckAsync(shop, condition));

@@ -34,6 +34,22 @@ public sealed class RemovalTests : FileTest
     }
 
     [Fact]
+    public async Task A_document_that_leaves_the_selection_leaves_the_open_file_and_queries()
+    {
+        await Cluster.PutAsync("shop", "north/1", Large, cancel: Cancel);
+        Access = OfflineAccess.Write.Only(OfflineSelection.OfKeyPrefix("north/"));
+        var shop = await StartSyncedAsync();
+        var withNotes = shop.Query<Order>().Where(order => order.Note != null);
+        Assert.Equal(1, await withNotes.CountAsync(Cancel));
+
+        Access = OfflineAccess.Write.Only(OfflineSelection.OfKeyPrefix("south/"));
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal(0, await withNotes.CountAsync(Cancel));
+        AssertGone();
+    }
+
+    [Fact]
     public async Task A_dismissed_change_leaves_the_open_file()
     {
         Access = OfflineAccess.Read;

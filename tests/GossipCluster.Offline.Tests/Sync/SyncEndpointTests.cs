@@ -73,6 +73,7 @@ public sealed class SyncEndpointTests : NetworkTest
         Assert.Equal("""{"count":8}""", await StoredAsync("totals"));
     }
 
+    [Slow]
     [Theory]
     [InlineData(1)]
     [InlineData(100)]
