@@ -1,6 +1,8 @@
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -39,6 +41,42 @@ public sealed class DeviceWaitTests
         _story.Wait(.05);
 
         Assert.All(waiting, request => Assert.Equal("tea", Assert.Single(request.Sync.Ranges[0].Documents).Name));
+    }
+
+    [Theory]
+    [InlineData(true, 2)]
+    [InlineData(false, 10)]
+    public void A_reassignment_makes_only_two_requests_run_again(bool routesChanges, int wokenCount)
+    {
+        var story = new Story(change: plan => plan with { Devices = new DeviceSyncRules { RoutesChanges = routesChanges } });
+        story.World.Indexes = [new IndexDefinition("shops", 3, "/owner")];
+        foreach (var node in story.World.Nodes) node.See(node.View);
+        AssignTo(0);
+        var waiting = Enumerable.Range(0, 10).Select(WaitOf).ToList();
+        story.Wait(.2);
+
+        AssignTo(1);
+
+        Assert.Equal([0, 1], waiting.Index().Where(request => request.Item.Reply is not null).Select(request => request.Index));
+        story.A.Do(shard => Assert.Equal(wokenCount, shard.Parts.Decisions.WokenCount));
+
+        void AssignTo(int owner)
+        {
+            Send(story.B, new AtomicBatch(DataType.Document, [OnTea(DocumentSteps.Put($"{{'owner':{owner}}}"))]));
+            story.Wait(1);
+        }
+
+        Request WaitOf(int owner)
+        {
+            var device = Till with { User = $"{owner}" };
+            var own = Selection.Of([new Search { Where = $$"""{"/owner":{{owner}}}""" }], new IndexList(["/owner"]));
+            var access = new DeviceAccess(own, own, MayHandOver: false);
+            var first = Send(story.C, new SyncDevice(device, [], Wait.Ranges) { Access = access });
+            story.Wait(.1);
+            var root = new RangeQuestion(NameRange.Root, first.Sync.Ranges[0].Documents.SingleOrDefault()?.Tag ?? 0);
+            var again = new SyncDevice(device, [], [root]) { Access = access, Mark = first.Sync.Mark, Epoch = 0, WaitTime = Wait.WaitTime };
+            return Send(story.C, again);
+        }
     }
 
     [Fact]

@@ -11,8 +11,8 @@ namespace GossipCluster.Simulation.Tests.Devices;
 /// <summary>Checks the replicas of the bucket, and that all devices end with the same documents.</summary>
 internal sealed class BucketChecks(Headquarters headquarters, IReadOnlyList<DeviceLink> links)
 {
-    // The list of devices, and the epoch.
-    private const int SharedHiddenKeysMax = 2;
+    // The list of devices, the epoch, and the ids of forgotten marks.
+    private const int SharedHiddenKeysMax = 3;
 
     // Longer than a test waits, so only a change can end the request in time.
     private const int WaitSeconds = 60;

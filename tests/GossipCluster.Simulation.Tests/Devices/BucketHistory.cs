@@ -47,6 +47,9 @@ internal sealed class BucketHistory(Simulation world)
 
     public bool Fits(ModelChange change, int moment) => change.Intents.All(intent => intent.Fits(At(moment, intent.Key)));
 
+    public bool WasCreatedAgain(string key) =>
+        Enumerable.Range(0, Moment).Count(moment => At(moment, key) is null && At(moment + 1, key) is not null) > 1;
+
     public BatchStep[] Traced(ModelChange change, IEnumerable<BatchStep> steps)
     {
         var tracer = $"tracer-{_byTracer.Count}";

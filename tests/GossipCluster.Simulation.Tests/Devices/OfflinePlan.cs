@@ -28,6 +28,8 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
 
     public bool RestoresBucket { get; init; }
 
+    public bool HasVersion2 { get; init; }
+
     /// <summary>The rules of nodes, without the mutant.</summary>
     private DeviceSizes OfNodes { get; init; } = new();
 
@@ -40,6 +42,11 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
         DoubtsUnsentChanges = Mutant != OfflineMutant.OutboxSurvivesMark,
         FollowsCreations = Mutant != OfflineMutant.IgnoresRefusedCreation,
         EditsNeverCreate = Mutant != OfflineMutant.EditsCreate,
+        OffersVersion2 = HasVersion2,
+        ExpectedLengthMin = 0,
+
+        // In this model, a repeat is a change of its own. FleetTests has repeats that count once.
+        NamesRepeats = false,
     };
 
     public static OfflinePlan Of(Random random, OfflineMutant mutant)
@@ -54,6 +61,7 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
             RestoresFiles = random.Next(2) == 0,
             LosesMarks = random.Next(3) == 0,
             RestoresBucket = random.Next(4) == 0,
+            HasVersion2 = random.Next(3) != 0,
         };
         return random.Next(4) == 0 ? plan : plan.WithSmallLimits(random);
     }

@@ -109,6 +109,7 @@ internal sealed partial class SimDevice
     private bool HasReason(ModelChange change, Refusal refusal)
     {
         if (refusal.Error == "forbidden") return change.WasForbidden;
+        if (refusal.Error == Refusal.Replaced) return change.Intents.Any(intent => _history.WasCreatedAgain(intent.Key));
         if (refusal.Error == Refusal.Withdrawn.Error) return change.WasWithdrawn;
         if (refusal.Error != Refusal.FollowsRefused.Error)
             return Enumerable.Range(change.MadeAt, _history.Moment - change.MadeAt + 1).Any(moment => !_history.Fits(change, moment));

@@ -30,12 +30,7 @@ internal sealed class SimEndpoint(Simulation world, Random random, OfflinePlan p
     /// <summary>The device gets null for an error after which it tries again, and nothing if the node dies.</summary>
     public void Sync(Protocol.SyncRequest request, Action<DeviceReply?> answered)
     {
-        var device = new DeviceName("user", request.Device);
-        var sync = new SyncDevice(device, [.. request.Changes.Select(Admit)], [.. request.Ranges.Select(Translation.ToCore)])
-        {
-            Mark = request.Mark, Revision = request.Revision, Epoch = request.Epoch, WaitTime = TimeSpan.FromSeconds(request.WaitSeconds),
-        };
-        Check.That(sync.Complaint is null, $"{request.Device} has sent a bad request: {sync.Complaint}");
+        var sync = Translation.ToCore(request, "user", Admit);
         if (plan.Mutant == OfflineMutant.NeverWakes && request.WaitSeconds > 0) return;
 
         var command = CommandOf(sync) with { Timeout = Timeout + sync.WaitTime };
@@ -96,11 +91,11 @@ internal sealed class SimEndpoint(Simulation world, Random random, OfflinePlan p
         var refusal = isForbidden ? Forbidden : null;
         if (sent.Refusal is { } own) refusal = new ChangeRefusal(own.Error, own.Message);
         var steps = refusal is null ? History.Traced(change, sent.Steps.Select(Translation.ToCore)) : [];
-        return new DeviceChange(sent.Run, sent.Start, sent.Number, steps) { Needs = sent.Needs, Refusal = refusal };
+        return Translation.ToCore(sent, steps, refusal);
     }
 
     /// <summary>The receiver may send its next request at once, which a shard cannot take in the middle of an input.</summary>
-    private sealed class LaterReply(Simulation world, Action<WriteReply>? answered) : IReply<WriteReply>
+    internal sealed class LaterReply(Simulation world, Action<WriteReply>? answered) : IReply<WriteReply>
     {
         public void Send(WriteReply reply) => world.After(TimeSpan.Zero, () => answered?.Invoke(reply));
     }

@@ -21,6 +21,8 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     private Key ForgottenKey => bucket.Key.HiddenSibling(DeviceRecords.Forgotten);
 
+    private IReadOnlyList<ulong> ForgottenIds => Read(ForgottenKey, DeviceRecords.IdsForm) ?? [];
+
     /// <summary>The key that exists while the bucket of a key has devices.</summary>
     public static Key NamesKeyOf(Key inBucket) => inBucket.HiddenSibling("devices"u8);
 
@@ -49,13 +51,19 @@ internal sealed class DeviceRoster(BucketDraft bucket)
         if (bucket.Drafts.HasValue(key)) return;
 
         var device = DeviceRecords.DeviceIn(record.Name.Span, DeviceRecords.MarkPrefix);
-        if (device is null) await Run(DataType.Register, key, new Operation.Assign(record.Value));
-        else if (DeviceMark.Form.TryRead(record.Value.Span, out var mark, out _)) await Add(device.Value, mark with { Era = era });
+        if (device is null)
+        {
+            await Run(DataType.Register, key, new Operation.Assign(record.Value));
+            return;
+        }
+
+        // A late attempt must not bring back a mark that was used and forgotten meanwhile.
+        if (DeviceMark.Form.TryRead(record.Value.Span, out var mark, out _) && !ForgottenIds.Contains(mark.Id))
+            await Add(device.Value, mark with { Era = era });
     }
 
     /// <summary>False if a mark that the bucket lacks has certainly never been in it.</summary>
-    public bool MayHaveForgotten(ulong mark) =>
-        Read(ForgottenKey, DeviceRecords.IdsForm) is { } ids && (ids.Contains(mark) || ids.Count >= bucket.SyncRules.Sizes.ForgottenMax);
+    public bool MayHaveForgotten(ulong mark) => ForgottenIds.Contains(mark) || ForgottenIds.Count >= bucket.SyncRules.Sizes.ForgottenMax;
 
     /// <summary>The ids of the changes whose repeats were applied, oldest first.</summary>
     public IReadOnlyList<ulong> RepeatsOf(DeviceName device) =>
@@ -123,7 +131,7 @@ internal sealed class DeviceRoster(BucketDraft bucket)
         if (DeviceMark.In(bucket.Drafts.TreeOf(KeyOf(device)), bucket.Drafts.Table) is not { Era: not null } mark) return;
         if (MayHaveForgotten(mark.Id) || !bucket.SyncRules.RemembersForgotten) return;
 
-        await Write(ForgottenKey, DeviceRecords.IdsForm, [.. Read(ForgottenKey, DeviceRecords.IdsForm) ?? [], mark.Id]);
+        await Write(ForgottenKey, DeviceRecords.IdsForm, [.. ForgottenIds, mark.Id]);
     }
 
     private T? Read<T>(Key key, Form<T> form)

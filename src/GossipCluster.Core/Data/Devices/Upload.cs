@@ -67,7 +67,8 @@ internal sealed class Upload(BucketDraft bucket, DeviceRoster roster, SyncDevice
 
     private async Sliced<ChangeRefusal?> Apply(DeviceChange change)
     {
-        if (!change.Needs.Distinct().All(position => mark.IsApplied(request.Changes[position]))) return FollowsRefused;
+        var needed = change.Needs.Distinct().Select(position => request.Changes[position]);
+        if (!needed.All(earlier => mark.IsApplied(earlier) || IsDone(earlier))) return FollowsRefused;
 
         var drafts = bucket.Drafts;
         var start = drafts.Savepoint;

@@ -46,6 +46,9 @@ public sealed class MarkCheckTests
         Restore();
 
         Assert.Equal(2, Assert.Single(((DevicePage)_new.Run(new ListDevices(null, 10))).Devices).Changes);
+        _new.Run(new ForgetDevice(Till));
+        Restore();
+        Assert.Equal(DeviceStatus.MarkLost, _new.Sync(_upload).Status);
     }
 
     [Fact]

@@ -1,0 +1,93 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Simulation.Tests.Decisions;
+
+namespace GossipCluster.Simulation.Tests.Devices.Fleets;
+
+/// <summary>A fleet on the real shards, during all <see cref="DecidingFaults"/>.</summary>
+internal sealed class FleetOnShards(Random random) : IDecidingClients, IFleetStore
+{
+    private readonly FleetPlan _plan = FleetPlan.Of(random, FleetMutant.None);
+    private readonly int _replyCount = random.OneIn(20) ? 60 : 14;
+    private Fleet? _fleet;
+    private int _stepCount;
+
+    public Simulation World { get; private set; } = null!;
+
+    public TimeSpan SkewMax => TimeSpan.FromSeconds(2);
+
+    public bool AreDone => _fleet?.ReplyCount >= _replyCount || _stepCount >= 2 * _replyCount;
+
+    public IEnumerable<Replica> Replicas => Nodes.Select(node => node.ReplicaOf(0));
+
+    private List<SimNode> Nodes => [.. World.Nodes.Where(node => node is { IsAlive: true, KnowsTypes: true })];
+
+    public SimPlan Adapt(SimPlan plan) => plan with { Devices = _plan.OfNodes, IsScheduleFast = plan.IsScheduleFast && random.OneIn(4) };
+
+    public void Send(Simulation world, string value)
+    {
+        World = world;
+        _fleet ??= Begin();
+        _stepCount++;
+        _fleet.Step();
+    }
+
+    public void CheckHistory(Simulation world) => _fleet!.CheckEnd();
+
+    public void Send(Key bucket, OnBucket operation, Action<bool, OperationResult?>? answered = null)
+    {
+        if (Nodes is not [_, ..] nodes) return;
+
+        var quorum = new WriteQuorum(World.Plan.N, World.Plan.W, World.Plan.W, 0, 0);
+        var command = new WriteCommand(bucket, DataType.Document, operation, quorum)
+        {
+            Timeout = TimeSpan.FromSeconds(1) + operation.WaitTime, Deciding = Deciding.Always, TimeToLive = null,
+        };
+        var client = new SimEndpoint.LaterReply(
+            World, reply => answered?.Invoke(reply is WriteReply.Written or WriteReply.Refused, (reply as WriteReply.Written)?.Result));
+        random.Pick(nodes).Do(shard => shard.Write(client, command, new ReplicaAddress(World.Plan.N, 0), trace: null));
+    }
+
+    public Replica? FindComplete(Key bucket)
+    {
+        var writes = World.Oracles[0].Writes.Where(write => write.Key.Flat.StartsWith(bucket.BucketPrefix) && write.Items.Any());
+        var dots = writes.Aggregate(DotSet.Empty, (all, write) => all.Union(write.Own));
+        return Replicas.FirstOrDefault(replica => replica.HasAll(dots));
+    }
+
+    public void DropIndex()
+    {
+        Declare();
+        Declare(Grant.Index);
+    }
+
+    /// <summary>Without a first decision, many runs would end before the cluster has its voters.</summary>
+    private Fleet Begin()
+    {
+        Declare(Grant.Index);
+        var hasDecided = false;
+        for (var attempt = 0; attempt < 10 && !hasDecided; attempt++)
+        {
+            foreach (var node in World.Nodes) node.Start();
+            Send(Key.OfAtomicBucket(IFleetStore.Type, "0"), new ListDevices(Previous: null, 1), (isDecided, _) => hasDecided |= isDecided);
+            World.AdvanceUntil(() => hasDecided, TimeSpan.FromMilliseconds(300));
+        }
+
+        foreach (var node in World.Nodes) node.Backup ??= node.Disk.Copy();
+        return new Fleet(this, random, _plan);
+    }
+
+    private void Declare(params string[] indexes)
+    {
+        World.Indexes = [.. indexes.Select(name => new IndexDefinition(IFleetStore.Type, World.Plan.N, name))];
+        foreach (var node in World.Nodes) node.See(node.View);
+    }
+}
