@@ -130,10 +130,10 @@ public sealed partial class OfflineBucket
         return change.Bucket == this ? change.Id : throw new ArgumentException("The change is of another bucket or copy.", nameof(change));
     }
 
-    private void ResolveAndReport(Received received)
+    private void ResolveAndReport(Received received, CancellationToken cancel)
     {
         RaiseFor(_resolver.HoldBack(received));
-        Report(_resolver.Run());
+        Report(_resolver.Run(cancel));
     }
 
     private void Report(Received received)

@@ -39,7 +39,7 @@ internal sealed partial class BucketCopy
 
         try
         {
-            return parking.HasDocumentsOf(parked) ? Resolve([parked], parked.Steps, now) : null;
+            return parking.IsDue(parked) ? Resolve([parked], parked.Steps, now) : null;
         }
         catch (GossipClusterException)
         {
@@ -59,7 +59,9 @@ internal sealed partial class BucketCopy
         }
 
         var attempt = Draft(steps, now, failed) with { Attempts = failed.Max(change => change.Attempts) + 1 };
-        if (failed is [{ IsParked: true } parked]) attempt = attempt with { AtRestore = parked.AtRestore, MadeAt = parked.MadeAt };
+        if (failed is [{ IsParked: true } parked])
+            attempt = attempt with { AtRestore = parked.AtRestore, MadeAt = parked.MadeAt, Behind = parked.Behind };
+
         Enqueue(attempt, failed);
         LastAttemptId = attempt.Id;
         return attempt;
@@ -96,13 +98,19 @@ internal sealed partial class BucketCopy
             if (repeat is not null) Stored.Reports.NoteRepeat(failed.Id, write);
             if (repeat is null && failed.State != ChangeState.Refused) continue;
 
-            foreach (var follower in Failed.Concat(Waiting).Where(one => one.Follows.Contains(failed.Id)))
+            foreach (var later in _outbox.Needing(failed.Id))
             {
-                var updated = repeat is null
-                    ? follower with { HasLostBase = true, IsParked = false }
-                    : follower with { Follows = [.. follower.Follows, repeat.Id] };
-                write.Changes.TryAdd(follower.Id, updated);
+                if (Without(failed.Id, later, repeat) is { } updated) write.Changes.TryAdd(later.Id, updated);
             }
         }
+    }
+
+    /// <summary>What the end of a failed change makes of one that needs it; null if that stays the same.</summary>
+    private static Change? Without(long id, Change later, Change? repeat)
+    {
+        var follows = later.Follows.Contains(id);
+        if (repeat is null) return follows ? later with { HasLostBase = true, IsParked = false } : null;
+        if (follows) return later with { Follows = [.. later.Follows, repeat.Id] };
+        return later with { Behind = [.. later.Behind!.Where(other => other != id), repeat.Id] };
     }
 }

@@ -112,7 +112,7 @@ internal sealed partial class BucketCopy
 
             positions.Add(change.Id, positions.Count);
             var refusal = change.Id == _unsendableId ? TooLargeToSend : change.Refusal;
-            var needs = change.Follows.Where(positions.ContainsKey).Select(id => positions[id]);
+            var needs = change.Needs().Where(positions.ContainsKey).Select(id => positions[id]);
             var whole = ToSend(change, [.. needs]);
             var sent = refusal is null ? FitToServer(change.Id, whole, isFirst: positions.Count == 1) : whole.Refused(refusal);
             if (sent is null) yield break;

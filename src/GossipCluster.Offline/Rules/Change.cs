@@ -62,6 +62,9 @@ internal sealed record Change(
 
     public AtRestore AtRestore { get; init; }
 
+    /// <summary>After a restore, the changes that it must not overtake. It is parked for as long as one of them is.</summary>
+    public IReadOnlyList<long>? Behind { get; init; }
+
     /// <summary>True for a refused change that the device repeats when its documents are back.</summary>
     public bool IsParked { get; init; }
 
@@ -81,6 +84,9 @@ internal sealed record Change(
     /// <summary>The documents that can look different through this change. Defaults and repairs keep their meaning.</summary>
     public IReadOnlyList<string> ChangedKeys() =>
         [.. Steps.Where(step => !step.OnlyDefaults && !step.IsRepair).Select(step => step.Key).Distinct(StringComparer.Ordinal)];
+
+    /// <summary>The changes whose failure refuses it too.</summary>
+    public IEnumerable<long> Needs() => Behind is null ? Follows : Follows.Union(Behind);
 
     public IEnumerable<string> Keys() => Steps.Select(step => step.Key).Distinct(StringComparer.Ordinal);
 

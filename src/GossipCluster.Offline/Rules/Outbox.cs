@@ -9,6 +9,7 @@ internal sealed class Outbox
     private readonly SortedDictionary<long, Change> _applied = [];
     private readonly SortedDictionary<long, Change> _failed = [];
     private readonly Dictionary<string, DocumentView> _views = new(StringComparer.Ordinal);
+    private readonly SortedSet<(long Needed, long By)> _needs = [];
 
     public long LastId { get; private set; }
 
@@ -22,6 +23,9 @@ internal sealed class Outbox
 
     public Change? Find(long id) => _waiting.GetValueOrDefault(id) ?? _applied.GetValueOrDefault(id) ?? _failed.GetValueOrDefault(id);
 
+    /// <summary>The waiting and failed changes that need a change.</summary>
+    public IEnumerable<Change> Needing(long id) => _needs.GetViewBetween((id, 0), (id, long.MaxValue)).Select(need => Find(need.By)!);
+
     /// <summary>Keeps new changes from getting an id that the file still uses.</summary>
     public void Reserve(long id) => LastId = Math.Max(LastId, id);
 
@@ -31,9 +35,11 @@ internal sealed class Outbox
         if (_waiting.Remove(id, out var old) || _applied.Remove(id, out old) || _failed.Remove(id, out old)) Strike(old, change);
         else if (change is { HasFailed: false }) Show(change);
 
+        foreach (var needed in old?.Needs() ?? []) _needs.Remove((needed, id));
         if (change is null) return;
 
         Reserve(id);
+        foreach (var needed in change.State == ChangeState.Applied ? [] : change.Needs()) _needs.Add((needed, id));
         if (change.HasFailed) _failed.Add(id, change);
         else if (change.State == ChangeState.Applied) _applied.Add(id, change);
         else _waiting.Add(id, change);

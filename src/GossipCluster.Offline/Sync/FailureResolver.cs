@@ -34,18 +34,23 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
         return received with { Failed = [.. mayPass[false]] };
     }
 
-    public Received Run()
+    /// <summary>Each repeat is a write of its own. If it is cancelled, the next reply goes on with the rest.</summary>
+    public Received Run(CancellationToken cancel)
     {
         if (Interlocked.Exchange(ref _hasNewHandler, false)) _declined.Clear();
         if (!copy.Use(rules => rules.IsUpToDate)) return Received.Nothing;
 
         List<Change?> made = [];
-        foreach (var id in copy.Use(rules => rules.ParkedIds())) made.Add(copy.Use(rules => rules.RepeatParked(id, clock.GetUtcNow())));
+        foreach (var id in copy.Use(rules => rules.ParkedIds()).TakeWhile(_ => !cancel.IsCancellationRequested))
+        {
+            made.Add(copy.Use(rules => rules.RepeatParked(id, clock.GetUtcNow())));
+        }
 
         var groups = _handlers.IsEmpty ? [] : copy.Use(rules => new ConflictSearch(rules.Stored, HasHandler).Groups());
-        foreach (var group in groups.Where(group => !group.MayGrow && !_declined.IsSupersetOf(IdsOf(group)))) made.Add(TryResolve(group));
+        var ready = groups.Where(group => !group.MayGrow && !_declined.IsSupersetOf(IdsOf(group)));
+        foreach (var group in ready.TakeWhile(_ => !cancel.IsCancellationRequested)) made.Add(TryResolve(group));
 
-        var due = _untold.Except(groups.Where(group => group.MayGrow).SelectMany(IdsOf)).ToList();
+        List<long> due = cancel.IsCancellationRequested ? [] : [.. _untold.Except(groups.Where(group => group.MayGrow).SelectMany(IdsOf))];
         _untold.ExceptWith(due);
         var failed = copy.Use(rules => due.Select(rules.Stored.Outbox.Failed.GetValueOrDefault).OfType<Change>().ToList());
         return new Received([.. made.SelectMany(change => change?.ChangedKeys() ?? []).Distinct(StringComparer.Ordinal)], failed);

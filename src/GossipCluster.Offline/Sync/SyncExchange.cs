@@ -6,7 +6,8 @@ using GossipCluster.Offline.Rules;
 namespace GossipCluster.Offline.Sync;
 
 /// <summary>Carries a request of one bucket to the endpoint, and its reply back to the rules.</summary>
-internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint endpoint, TimeProvider clock, Action<Received> report)
+internal sealed class SyncExchange(
+    string bucket, GuardedCopy copy, SyncEndpoint endpoint, TimeProvider clock, Action<Received, CancellationToken> report)
 {
     private readonly UploadPace _pace = new();
     private readonly long _opened = clock.GetTimestamp();
@@ -21,7 +22,7 @@ internal sealed class SyncExchange(string bucket, GuardedCopy copy, SyncEndpoint
         if (copy.Status.Reset != ResetCause.None && reply.Era != request.Era) throw BackupIsTooOld();
 
         copy.NoteConnection(isOnline: true, copy.Status.LastError);
-        report(received);
+        report(received, cancel);
         return received.ChangedKeys.Count > 0 || reply.Revision != request.Revision || reply.Ranges.Any(range => range.Sums is not null);
     }
 

@@ -81,6 +81,40 @@ public sealed class BucketCopyTests
         Assert.Equal(6, _file.CommitCount - before);
     }
 
+    [Theory]
+    [InlineData(4, ResetCause.MarkLost)]
+    [InlineData(5, ResetCause.None)]
+    public void A_file_of_version_0_5_heals_only_a_backup_that_has_its_earlier_changes(long lastOfBackup, ResetCause reset)
+    {
+        _file.Commit(new BucketWrite(new BucketState(Mark: 1, Revision: 5, Epoch: 0, Start: 1, LastSync: null)));
+        var upgraded = new BucketCopy(_file, "till", () => 8);
+        upgraded.Receive(upgraded.NextRequest(), Reply(last: 5), Now);
+
+        upgraded.Receive(upgraded.NextRequest(), Reply(lastOfBackup) with { Era = 9, Ranges = [] }, Now);
+
+        Assert.Equal(reset, upgraded.Reset);
+    }
+
+    [Fact]
+    public void A_kept_change_that_cannot_be_read_makes_a_restore_a_reset()
+    {
+        _copy.Make([Count], Now);
+        _copy.Receive(_copy.NextRequest(), Reply(last: 1, count: 1), Now);
+        _file.Load().Kept.Clear();
+
+        _copy.Receive(_copy.NextRequest(), Reply(last: 0) with { Era = 9, Ranges = [] }, Now);
+
+        Assert.Equal((ResetCause.MarkLost, 1), (_copy.Reset, Shown));
+    }
+
+    [Fact]
+    public void A_reply_that_refers_to_an_unannounced_document_is_refused()
+    {
+        var reply = Reply(last: 0) with { Ranges = [new RangeAnswer("", Sums: null, Documents: [], Gone: []) { Kept = [0] }] };
+
+        Assert.Throws<InvalidDataException>(() => _copy.Receive(_copy.NextRequest(), reply, Now));
+    }
+
     /// <summary>Allocated bytes measure the work, because they do not depend on the machine's load.</summary>
     [Slow]
     [Fact]

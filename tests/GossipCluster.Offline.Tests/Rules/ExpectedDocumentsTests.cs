@@ -40,7 +40,7 @@ public sealed class ExpectedDocumentsTests : DeviceTest
     [Slow]
     [Theory]
     [InlineData(500_000u, 1u)]
-    [InlineData(1_000u, 50u)]
+    [InlineData(1_000u, 200u)]
     public async Task An_upload_downloads_less_than_a_tenth_of_its_bytes(uint documentBytes, uint documentsOfChange)
     {
         var bytes = LongTests.AreOn ? 20_000_000u : 2_000_000u;

@@ -62,7 +62,7 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
     /// <summary>A change with all that follows for it from the verdicts on earlier ones.</summary>
     private Change Corrected(Change change)
     {
-        if (change.Refusal is null && _failedIds.Overlaps(change.Follows)) change = change with { Refusal = Refusal.FollowsRefused };
+        if (change.Refusal is null && _failedIds.Overlaps(change.Needs())) change = change with { Refusal = Refusal.FollowsRefused };
         if (change.Repeats is { Number: > 0 } first && _numberless.Contains(first.Id)) change = Repeating(change, new(first.Id));
         if (change.Identities is { } named && _unusedIdentities.Overlaps(named))
             change = change with { Identities = named.Where(one => !_unusedIdentities.Contains(one)).ToDictionary(StringComparer.Ordinal) };

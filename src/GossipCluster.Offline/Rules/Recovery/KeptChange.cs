@@ -17,7 +17,7 @@ internal sealed record KeptChange(TimeSpan Age, long Bytes, Change? Change)
     public static KeptChange Of(Change change, TimeSpan age) => new(age, RowBytes + change.Steps.Sum(BytesOf), change);
 
     public static Change Applied(Change change) =>
-        change with { State = ChangeState.Applied, Refusal = null, Starts = null, IsParked = false };
+        change with { State = ChangeState.Applied, Refusal = null, Starts = null, Behind = null, IsParked = false };
 
     /// <summary>A failed change only holds its number, because the application may have made up for it.</summary>
     public static Change Refused(Change change) => change with
@@ -26,6 +26,7 @@ internal sealed record KeptChange(TimeSpan Age, long Bytes, Change? Change)
         Refusal = (change.Refusal ?? Refusal.Uncertain) with { Message = "The change had failed before the cluster was restored." },
         Steps = [],
         Follows = [],
+        Behind = null,
         Starts = null,
         Identities = null,
         Creates = null,

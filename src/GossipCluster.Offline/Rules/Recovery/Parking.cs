@@ -47,7 +47,11 @@ internal sealed class Parking(StoredBucket stored)
     public bool IsSuperseded(Change parked) =>
         FirstStepsOf(parked).Any(step => step.Kind == StepKind.Create && stored.Exists(step.Key));
 
-    public bool HasDocumentsOf(Change parked) => !stored.LacksBase(parked) && FirstStepsOf(parked).All(step => IsBack(step, parked));
+    public bool IsDue(Change parked)
+    {
+        var isBehindParked = parked.Behind?.Any(id => stored.Outbox.Find(id) is { IsParked: true }) == true;
+        return !isBehindParked && !stored.LacksBase(parked) && FirstStepsOf(parked).All(step => IsBack(step, parked));
+    }
 
     private static IEnumerable<Step> FirstStepsOf(Change change) =>
         change.Steps.Where(step => !step.OnlyDefaults).DistinctBy(step => step.Key, StringComparer.Ordinal);

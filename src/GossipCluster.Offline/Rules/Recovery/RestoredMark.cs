@@ -44,11 +44,12 @@ internal sealed class RestoredMark
 
     public void Heal(OutcomeWriter outcomes, BucketWrite write)
     {
+        var order = new WriteOrder();
         foreach (var change in _changes.Where(change => change.State == ChangeState.Waiting || !IsUnchanged(change)))
         {
             var wasApplied = change.State == ChangeState.Applied || change.AtRestore == AtRestore.Applied;
             var atRestore = wasApplied ? AtRestore.Applied : AtRestore.Waiting;
-            var queued = change with { State = ChangeState.Waiting, AtRestore = atRestore, Attempts = 0 };
+            var queued = change with { State = ChangeState.Waiting, AtRestore = atRestore, Attempts = 0, Behind = order.Add(change) };
             _stored.Requeue(queued, write);
             outcomes.Take(queued, _mark);
         }

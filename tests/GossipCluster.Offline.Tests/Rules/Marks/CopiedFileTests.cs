@@ -1,4 +1,5 @@
 using GossipCluster.Extensions;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Tests;
@@ -52,6 +53,7 @@ public sealed class CopiedFileTests : DeviceTest
         }
     }
 
+    [Slow]
     [Fact]
     public async Task A_backup_learns_its_outcomes_after_many_later_changes()
     {
@@ -64,6 +66,23 @@ public sealed class CopiedFileTests : DeviceTest
         var backup = await StartSyncedAsync("backup");
 
         Assert.Equal((131, 0), (CountIn(backup), backup.Status.FailedCount));
+    }
+
+    [Fact]
+    public async Task Changes_of_version_0_5_count_once_in_version_2_although_they_have_no_ids()
+    {
+        var file = new MemoryBucketFile();
+        var older = new BucketCopy(file, "till", () => 7, new DeviceRules { OffersVersion2 = false });
+        await AddAsync(older, "1", times: 1);
+        Link.LosesReplies = true;
+        await Assert.ThrowsAsync<HttpRequestException>(() => AddAsync(older, "10", times: 1));
+        Link.LosesReplies = false;
+        older.Make([new Step("totals", StepKind.Edit, """{"increment":{"/count":100}}""")], Now);
+        foreach (var one in older.Waiting) file.Load().Changes[one.Id] = new(one.Id, one.Run, one.Start, one.Number, Now, one.Steps, []);
+
+        await AddAsync(new BucketCopy(file, "till", () => 8), "1000", times: 1);
+
+        Assert.Equal(1_111, CountIn(await StartSyncedAsync()));
     }
 
     private async Task<BucketCopy> ForkAsync(int ofOriginal, int ofSnapshot)

@@ -75,6 +75,36 @@ public sealed class RecoveryTests : DeviceTest
     }
 
     [Theory]
+    [InlineData(false, 3)]
+    [InlineData(true, 1)]
+    public async Task Later_writes_of_a_member_do_not_overtake_a_parked_change(bool isDismissed, int count)
+    {
+        var ann = await StartAsync("ann");
+        await SellAndSyncAsync(ann, "a", 1);
+        var bob = await StartSyncedAsync("bob");
+        await bob.Transaction().Create("order", new Order()).Create("cart", new Order()).CommitAsync(Cancel);
+        await bob.Transaction()
+            .Edit<Order>("order", order => order.Note = "paid")
+            .Edit<Order>("cart", cart => cart.Tags.Add("paid"))
+            .Update<Totals>("totals", change => change.Increment(totals => totals.Count, 2))
+            .CommitAsync(Cancel);
+        await bob.EditAsync<Order>("order", order => order.Note = "shipped", cancel: Cancel);
+        await bob.EditAsync<Order>("order", order => order.Paid = true, cancel: Cancel);
+        await bob.DeleteAsync("cart", Cancel);
+        await bob.SyncAsync(Cancel);
+        await Backups.RestoreAsync([]);
+
+        await bob.SyncAsync(Cancel);
+        Assert.True(await bob.ReadAsync<Order>("order", Cancel) is { Note: null, Paid: true });
+        if (isDismissed) await bob.DismissAsync(bob.FailedChanges()[0], Cancel);
+        await ann.SyncAsync(Cancel);
+        await bob.SyncAsync(Cancel);
+
+        Assert.Equal(["a", "order", "totals"], bob.Keys());
+        Assert.Equal(("shipped", count, 0), ((await bob.ReadAsync<Order>("order", Cancel))!.Note, CountIn(bob), bob.Status.FailedCount));
+    }
+
+    [Theory]
     [InlineData(false, 11, 0)]
     [InlineData(true, 10, 1)]
     public async Task A_sale_counts_in_a_new_total_but_not_in_one_that_was_rescued_by_hand(bool isRescued, int count, int failures)
@@ -193,6 +223,7 @@ public sealed class RecoveryTests : DeviceTest
     public async Task Edits_of_elements_come_back_through_a_rule_for_basic_steps()
     {
         Access = OfflineAccess.Write.Refusing(OfflineStepSet.Basic, _ => null);
+        Backups.RefusesExtendedSteps = true;
         var laptop = await StartAsync();
         await laptop.CreateAsync("job", new Job(), Cancel);
         await laptop.EditAsync<Job>("job", job => job.Lines[0].Done = true, cancel: Cancel);

@@ -10,6 +10,9 @@ internal sealed class ReplayedCluster(HttpMessageHandler inner) : DelegatingHand
     private string _endpoint = "";
     private ulong _era;
 
+    /// <summary>True if the endpoint does, so that its answer is passed on.</summary>
+    public bool RefusesExtendedSteps { get; set; }
+
     public JsonObject[] Backup() => [.. _uploads];
 
     public async Task RestoreAsync(JsonObject[] backup)
@@ -23,6 +26,8 @@ internal sealed class ReplayedCluster(HttpMessageHandler inner) : DelegatingHand
     {
         _endpoint = request.RequestUri!.GetLeftPart(UriPartial.Path);
         var body = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!.AsObject();
+        if (RefusesExtendedSteps && body.ContainsKey("extended")) return await base.SendAsync(request, cancellationToken);
+
         var isOfOtherEra = body.ContainsKey("mark") && Convert.ToUInt64((string?)body["era"], 16) != _era;
         var reply = isOfOtherEra ? await MarkOfAsync(body) : await ServeAsync(body);
         reply["era"] = $"{_era:x16}";
