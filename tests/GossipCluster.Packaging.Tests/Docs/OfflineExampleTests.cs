@@ -9,6 +9,10 @@ namespace GossipCluster.Packaging.Tests.Docs;
 
 public sealed class OfflineExampleTests
 {
+    // The example of conflicts has no sign-in.
+    private const string MapJobs =
+        """app.MapGossipOffline("/jobs/sync", "shops", _ => OfflineAccess.Write, new() { UserName = _ => "a" });""";
+
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -43,6 +47,9 @@ public sealed class OfflineExampleTests
 
             Assert.Equal("Totals { Cents = 350 } 1", await SellAsync("first"));
             Assert.Equal("Totals { Cents = 700 } 2", await SellAsync("second"));
+
+            var resolved = await Command.SucceedAsync(["dotnet", .. Build("offline-conflicts", "/jobs")], folder.FullName);
+            Assert.Equal("Job { Site = Mill Lane, Notes = Valve ordered. Leak fixed., Done = True }", resolved.Trim());
         }
         finally
         {
@@ -51,10 +58,11 @@ public sealed class OfflineExampleTests
             folder.Delete(recursive: true);
         }
 
-        string[] Build(string name)
+        string[] Build(string name, string path = "")
         {
             var page = Page.Of($"docs/develop/{name}.md");
-            return CSharpExample.Build(page, page.BlocksIn("csharp")[0].Replace(UrlOf(5000), url, StringComparison.Ordinal), name);
+            var program = page.BlocksIn("csharp")[0].Replace(UrlOf(5000), url + path, StringComparison.Ordinal);
+            return CSharpExample.Build(page, program.Replace("app.Run();", $"{MapJobs} app.Run();", StringComparison.Ordinal), name);
         }
 
         async Task<string> SellAsync(string device)
