@@ -17,7 +17,8 @@ public static class GossipCli
             ? file
             : null;
 
-    private static string Binary => Published ?? typeof(NodeBinary).Assembly.Location;
+    /// <summary>The assembly of <c>gossip</c>, for a test whose node is no <see cref="ClusterNode"/>.</summary>
+    public static string Binary => Published ?? typeof(NodeBinary).Assembly.Location;
 
     /// <summary>Runs <c>gossip</c> and waits for its exit.</summary>
     /// <param name="node">The node to connect to.</param>

@@ -1,27 +1,39 @@
+using System.Security.Cryptography;
 using GossipCluster.Offline;
 
 namespace Tills;
 
-/// <summary>A till of the shop "north". It reads and writes only its own file, which syncs in the background.</summary>
-internal sealed class Till(string name, OfflineCopy copy)
+/// <summary>The till of one shop. It reads and writes only its own file, which syncs in the background.</summary>
+internal sealed class Till(string shop, OfflineCopy copy)
 {
     private readonly OfflineBucket _catalogue = copy.Bucket("catalogue");
-    private readonly OfflineBucket _shop = copy.Bucket("north");
+    private readonly OfflineBucket _shop = copy.Bucket("chain");
 
-    public static async Task RunAsync(WebApplicationBuilder builder, string name, int headquartersPort)
+    public static async Task RunAsync(WebApplicationBuilder builder, string name, string shop, int headquartersPort)
     {
         using var cable = new Cable();
         using var http = new HttpClient(cable) { BaseAddress = new Uri($"http://127.0.0.1:{headquartersPort}") };
-        http.DefaultRequestHeaders.Authorization = new("Bearer", "key-of-north");
+        http.DefaultRequestHeaders.Authorization = new("Bearer", $"key-of-{shop}");
 
         var file = Path.Combine(Directory.CreateDirectory("gossip-data").FullName, $"{name}.db");
-        var options = new OfflineOptions { DeviceName = name, JsonContext = TillsJson.Default, RetryDelayMax = TimeSpan.FromSeconds(1) };
+        var options = new OfflineOptions
+        {
+            DeviceName = name,
+            JsonContext = TillsJson.Default,
+            RetryDelayMax = TimeSpan.FromSeconds(1),
+
+            // A real till creates 32 random bytes, and keeps them in the key store of its operating system.
+            EncryptionKey = SHA256.HashData("the key of the sample"u8),
+        };
         await using var copy = await OfflineCopy.OpenAsync(file, http, options);
+
+        // A till edits only notes. If somebody else has written one meanwhile, the order keeps both.
+        copy.Bucket("chain").OnConflict<Order>(order => order.Present with { Note = $"{order.Present.Note}, {order.Mine.Note}" });
 
         var app = builder.Build();
         app.MapPost("/cut", cable.Cut);
         app.MapPost("/reconnect", cable.Reconnect);
-        new Till(name, copy).MapScreen(app);
+        new Till(shop, copy).MapScreen(app);
         await app.RunAsync();
     }
 
@@ -32,6 +44,10 @@ internal sealed class Till(string name, OfflineCopy copy)
         app.MapGet("/products", () => _catalogue.All<Product>().OrderBy(product => product.Cents));
         app.MapGet("/totals", async () => await _shop.ReadAsync<Totals>("totals") ?? new Totals());
         app.MapPost("/sales/{item}", SellAsync);
+        app.MapGet("/sales/{item}", (string item) => _shop.Query<Sale>().Where(sale => sale.Item == item).CountAsync());
+        app.MapGet("/orders", () => _shop.All<Order>().Select(order => new { order.Number, order.Note }));
+        app.MapPut("/orders/{number}/note", Task (int number, string text) =>
+            _shop.EditAsync<Order>($"order/{number}", order => order with { Note = text }));
 
         // Headquarters refuses these two changes. The till shows them until it learns that.
         app.MapPut("/products/{item}", Task (string item, int cents) => _catalogue.PutAsync(item, new Product(item, cents)));
@@ -51,7 +67,7 @@ internal sealed class Till(string name, OfflineCopy copy)
         if (product is null) return Results.NotFound($"The catalogue of this till has no {item}.");
 
         await _shop.Transaction()
-            .Create($"sale/{Guid.CreateVersion7()}", new Sale(name, item, product.Cents))
+            .Create($"sale/{Guid.CreateVersion7()}", new Sale(shop, item, product.Cents))
             .UpdateOrCreate("totals", new Totals(), change => change
                 .Increment(totals => totals.Sales)
                 .Increment(totals => totals.Cents, product.Cents))
@@ -63,7 +79,8 @@ internal sealed class Till(string name, OfflineCopy copy)
     {
         foreach (var bucket in copy.Buckets)
         {
-            foreach (var change in bucket.FailedChanges()) await bucket.DismissAsync(change);
+            // After a restore, a parked change waits for its document. The copy then repeats it by itself.
+            foreach (var change in bucket.FailedChanges().Where(change => !change.IsParked)) await bucket.DismissAsync(change);
         }
     }
 }

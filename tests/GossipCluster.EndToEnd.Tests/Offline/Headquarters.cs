@@ -62,11 +62,16 @@ internal sealed class Headquarters : IAsyncDisposable
 
     public static async Task<Headquarters> StartAsync(ProcessCluster cluster, CancellationToken cancel)
     {
-        await Retry.RunAsync(() => cluster.Client.CreateAtomicTypeAsync(BucketType, "document", cancel), cancel);
-        await Retry.RunAsync(() => cluster.Client.AddIndexesAsync(BucketType, [IndexQuery.KeyIndex], cancel), cancel);
+        await DeclareAsync(cluster, cancel);
         var headquarters = new Headquarters(cluster.Client);
         await headquarters._app.StartAsync(cancel);
         return headquarters;
+    }
+
+    public static async Task DeclareAsync(ProcessCluster cluster, CancellationToken cancel)
+    {
+        await Retry.RunAsync(() => cluster.Client.CreateAtomicTypeAsync(BucketType, "document", cancel), cancel);
+        await Retry.RunAsync(() => cluster.Client.AddIndexesAsync(BucketType, [IndexQuery.KeyIndex], cancel), cancel);
     }
 
     /// <summary>Completes when the next upload is about to go to the cluster.</summary>

@@ -18,7 +18,7 @@ public sealed class RestoredClusterSpec : ClusterTest
     private string Backups => Path.Combine(_folder.FullName, "backups");
 
     [Fact]
-    public async Task After_a_restore_on_empty_disks_a_till_keeps_its_copy_and_repeats_nothing_on_its_own()
+    public async Task After_a_restore_on_empty_disks_the_tills_send_what_the_backup_lacks_and_each_sale_counts_once()
     {
         TakesLong();
         var cluster = await StartCompleteAsync(3, Plan);
@@ -29,32 +29,71 @@ public sealed class RestoredClusterSpec : ClusterTest
         await Tally.SellAsync(shop, "a", 1);
         await WaitEqualAsync("a=1/1 totals=1/1", shop, headquarters);
 
-        // The backup has the sale b, but the till never learns that.
+        // The backup has the sale b, before the till learns of its outcome.
         headquarters.LosesReplies = true;
         await Tally.SellAsync(shop, "b", 10);
         await WaitStoredAsync("a=1/1 b=1/10 totals=2/11", headquarters);
         headquarters.Proxy.Cut();
         await BackUpAsync(cluster);
-        foreach (var node in cluster) await node.KillAsync();
-        await Tally.SellAsync(shop, "c", 100);
         headquarters.LosesReplies = false;
         headquarters.Proxy.Reconnect();
+
+        // The backup lacks these writes, and the second till.
+        await using var secondCopy = await OpenAsync(http, "younger.db");
+        var younger = secondCopy.Bucket(Shop);
+        await Tally.SellAsync(shop, "c", 100);
+        await Tally.SellAsync(younger, "d", 1000);
+        await new DocumentType(cluster.Client, Headquarters.BucketType).PutAsync(Shop, "office", new Tally(0, 0), cancel: Cancel);
+        await WaitEqualAsync("a=1/1 b=1/10 c=1/100 d=1/1000 office=0/0 totals=4/1111", younger, headquarters);
+
+        foreach (var node in cluster) await node.KillAsync();
+        await Tally.SellAsync(shop, "e", 10_000);
         foreach (var node in cluster) await node.RestartAsync(emptyDisk: true);
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
+
+        // The application is back before the operator has begun the restore.
+        await Headquarters.DeclareAsync(cluster, Cancel);
+        await WaitResetAsync(ResetCause.MarkLost, shop);
         await GossipAsync(cluster, "backup", "restore", Backups);
 
+        foreach (var till in (OfflineBucket[])[shop, younger])
+        {
+            await WaitEqualAsync("a=1/1 b=1/10 c=1/100 d=1/1000 e=1/10000 totals=5/11111", till, headquarters);
+            Assert.Empty(till.FailedChanges());
+        }
+
+        // No device has made this document, so none can send it again.
+        Assert.Contains("office", younger.SavedDocuments().Select(saved => saved.Key), StringComparer.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_cluster_without_a_restore_gets_nothing_twice_and_the_till_saves_its_documents_when_it_accepts()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(1, Plan);
+        await using var headquarters = await Headquarters.StartAsync(cluster, Cancel);
+        using var http = headquarters.Uplink.ClientOf(Shop);
+        await using var copy = await OpenAsync(http);
+        var shop = copy.Bucket(Shop);
+        await Tally.SellAsync(shop, "a", 1);
+        await WaitEqualAsync("a=1/1 totals=1/1", shop, headquarters);
+
+        await cluster[0].KillAsync();
+        await shop.CreateAsync("b", new Tally(1, 10), Cancel);
+        await cluster[0].RestartAsync(emptyDisk: true);
+        await Headquarters.DeclareAsync(cluster, Cancel);
+
         await WaitResetAsync(ResetCause.MarkLost, shop);
-        Assert.Equal("a=1/1 b=1/10 c=1/100 totals=3/111", Shown(shop));
+        Assert.Equal("a=1/1 b=1/10 totals=1/1", Shown(shop));
 
         await shop.AcceptResetAsync(Cancel);
-        await WaitEqualAsync("a=1/1 b=1/10 totals=2/11", shop, headquarters);
-        var failed = shop.FailedChanges();
-        Assert.Equal([("b", true), ("c", true)], failed.Select(change => (change.Keys[0], change.IsUncertain)));
+        await WaitEqualAsync(string.Empty, shop, headquarters);
+        Assert.Equal(["a", "totals"], shop.SavedDocuments().Select(saved => saved.Key).Order(StringComparer.Ordinal));
+        var failed = Assert.Single(shop.FailedChanges());
+        Assert.True(failed.IsUncertain);
 
-        await shop.DismissAsync(failed[0], Cancel);
-        await shop.RepeatAsync(failed[1], Cancel);
-        await WaitEqualAsync("a=1/1 b=1/10 c=1/100 totals=3/111", shop, headquarters);
-        Assert.Empty(shop.FailedChanges());
+        await shop.RepeatAsync(failed, Cancel);
+        await WaitEqualAsync("b=1/10", shop, headquarters);
     }
 
     [Fact]
@@ -82,6 +121,7 @@ public sealed class RestoredClusterSpec : ClusterTest
 
         await shop.AcceptResetAsync(Cancel);
         await WaitEqualAsync("a=1/1 c=1/100 totals=2/101", shop, headquarters);
+        Assert.Contains("b", shop.SavedDocuments().Select(saved => saved.Key), StringComparer.Ordinal);
         Assert.Empty(shop.FailedChanges());
     }
 
@@ -117,6 +157,6 @@ public sealed class RestoredClusterSpec : ClusterTest
         await GossipAsync(cluster, "backup", "create", Backups);
     }
 
-    private Task<OfflineCopy> OpenAsync(HttpClient http) => OfflineCopy.OpenAsync(
-        Path.Combine(_folder.FullName, "till.db"), http, new OfflineOptions { RetryDelayMax = TimeSpan.FromSeconds(1) }, Cancel);
+    private Task<OfflineCopy> OpenAsync(HttpClient http, string file = "till.db") => OfflineCopy.OpenAsync(
+        Path.Combine(_folder.FullName, file), http, new OfflineOptions { RetryDelayMax = TimeSpan.FromSeconds(1) }, Cancel);
 }

@@ -10,6 +10,7 @@ namespace GossipCluster.EndToEnd.Tests.Offline;
 public sealed class TillsSampleSpec : ClusterTest
 {
     private const int FirstPortInReadme = 5001;
+    private const string FolderInReadme = "docs/samples/Tills";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
@@ -24,16 +25,18 @@ public sealed class TillsSampleSpec : ClusterTest
         TakesLong();
         using var turn = ClusterTurn.Take();
         var readme = await File.ReadAllLinesAsync(Path.Combine(AppContext.BaseDirectory, "Offline", "Tills.md"), Cancel);
-        using var secondTill = await FindAsync("till-2", StartSample());
+        var sample = StartSample();
+        using var headquarters = await FindAsync("headquarters", sample);
+        using var secondTill = await FindAsync("till-2", sample);
 
-        foreach (var line in readme.Where(line => line.StartsWith("curl ", StringComparison.Ordinal))) await FollowAsync(line);
+        foreach (var line in readme.TakeWhile(line => line != "## Kill a till")) await RunAsync(line, headquarters);
 
         await FollowAsync("curl -X POST http://127.0.0.1:5003/cut");
         await FollowAsync("curl -X POST http://127.0.0.1:5003/sales/cake");
         secondTill.Kill();
         await secondTill.WaitForExitAsync(Cancel);
         StartSample("--only", "till-2");
-        await FollowAsync("""curl http://127.0.0.1:5002/totals # {"sales":4,"cents":1500}""");
+        await FollowAsync("""curl http://127.0.0.1:5002/totals # {"sales":7,"cents":2600}""");
 
         await FollowAsync("curl http://127.0.0.1:5001/ # <!doctype html>...");
         await FollowAsync("curl http://127.0.0.1:5002/ # <!doctype html>...");
@@ -77,7 +80,11 @@ public sealed class TillsSampleSpec : ClusterTest
     private Process StartSample(params string[] more)
     {
         const string patient = "--GossipCluster:HttpServer:TimeoutDefault=60s";
-        string[] arguments = [BuiltProgram.PathOf("Tills"), $"--port={_ports.First}", patient, .. more];
+        return Start([BuiltProgram.PathOf("Tills"), $"--port={_ports.First}", patient, .. more]);
+    }
+
+    private Process Start(string[] arguments)
+    {
         var start = new ProcessStartInfo("dotnet", arguments)
         {
             UseShellExecute = false,
@@ -89,6 +96,32 @@ public sealed class TillsSampleSpec : ClusterTest
         return _processes[^1];
     }
 
+    /// <summary>Runs a line of the README, if it is a command.</summary>
+    private async Task RunAsync(string line, Process headquarters)
+    {
+        switch (line.Replace(FolderInReadme, ".", StringComparison.Ordinal).Split(' '))
+        {
+            case ["curl", ..]:
+                await FollowAsync(line);
+                break;
+            case ["gossip", .. var arguments, "127.0.0.1:5005"]:
+                var gossip = Start([GossipCli.Binary, .. arguments, $"127.0.0.1:{_ports.First + 4}"]);
+                await gossip.WaitForExitAsync(Cancel).WaitAsync(Patience, Cancel);
+                Assert.Equal(0, gossip.ExitCode);
+                break;
+            case ["kill", "-9", "PID_OF_HEADQUARTERS"]:
+                headquarters.Kill();
+                await headquarters.WaitForExitAsync(Cancel);
+                break;
+            case ["rm", "-r", var path]:
+                Directory.Delete(Path.Combine(_folder.FullName, path), recursive: true);
+                break;
+            case ["dotnet", "run", "-c", "Release", "--no-build", "--project", _, "--", .. var arguments]:
+                StartSample(arguments);
+                break;
+        }
+    }
+
     /// <summary>Sends a write, or repeats a read until it prints the comment of its line, in which "..." stands for the rest.</summary>
     private async Task FollowAsync(string line)
     {
@@ -98,7 +131,7 @@ public sealed class TillsSampleSpec : ClusterTest
         url.Port += _ports.First - FirstPortInReadme;
         if (words is [_, "-X", var method, _])
         {
-            // A till writes only to its file. The one write to headquarters sets a price, and is safe to repeat on a busy machine.
+            // A till writes only to its file. The writes to headquarters set values, and are safe to repeat on a busy machine.
             await (url.Port == _ports.First ? Retry.RunAsync(() => WriteAsync(method, url.Uri), Cancel) : WriteAsync(method, url.Uri));
             return;
         }
