@@ -25,6 +25,7 @@ using GossipCluster.Benchmarks.Offline;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-couchdb --help     documents and queries beside CouchDB
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-pouchdb --help     syncs of offline copies beside PouchDB
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- devices --help            time until waiting devices see a change
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- selections --help         devices that each have a part of one bucket
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-postgres --help    documents and queries beside PostgreSQL
 if (args is ["beside-postgres", .. var besidePostgres])
 {
@@ -35,6 +36,12 @@ if (args is ["beside-postgres", .. var besidePostgres])
 if (args is ["beside-pouchdb", .. var pouch])
 {
     Environment.ExitCode = await PouchBenchmark.RunAsync(pouch);
+    return;
+}
+
+if (args is ["selections", .. var selections])
+{
+    Environment.ExitCode = await SelectionBenchmark.RunAsync(selections);
     return;
 }
 

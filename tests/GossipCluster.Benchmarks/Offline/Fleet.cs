@@ -6,11 +6,9 @@ using static System.FormattableString;
 
 namespace GossipCluster.Benchmarks.Offline;
 
-/// <summary>Devices that sync in the background, ten in each bucket. Each has its own file, user and connections.</summary>
-internal sealed class Fleet(string parentFolder) : IAsyncDisposable
+/// <summary>Devices that sync in the background. Each has its own file, user and connections.</summary>
+internal abstract class Fleet(string parentFolder) : IAsyncDisposable
 {
-    private const int DevicesInBucket = 10;
-
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
     private readonly DirectoryInfo _folder = Directory.CreateDirectory(Path.Combine(parentFolder, $"gossip-devices-{Guid.NewGuid():n}"));
@@ -20,14 +18,21 @@ internal sealed class Fleet(string parentFolder) : IAsyncDisposable
     private readonly Stopwatch _clock = Stopwatch.StartNew();
     private readonly Random _random = new(1);
 
+    protected int Count => _devices.Count;
+
+    /// <summary>How many other devices get each change.</summary>
+    protected abstract int ReceiverCount { get; }
+
+    public static string UserOf(int device) => Invariant($"till-{device}");
+
     public async Task OpenAsync(int count, int port)
     {
-        foreach (var number in Enumerable.Range(0, count / DevicesInBucket * DevicesInBucket))
+        foreach (var number in Enumerable.Range(0, count))
         {
-            var name = Invariant($"till-{number}");
+            var name = UserOf(number);
             var http = SyncApplication.ClientOf(port, user: name);
             var copy = await OfflineCopy.OpenAsync(Path.Combine(_folder.FullName, name), http);
-            var bucket = copy.Bucket(Invariant($"shop-{number / DevicesInBucket}"));
+            var bucket = copy.Bucket(BucketOf(number));
             bucket.Changed += (_, changed) => NoteArrival(number, changed.Keys);
             _devices.Add(new Device(http, copy, bucket));
         }
@@ -35,24 +40,27 @@ internal sealed class Fleet(string parentFolder) : IAsyncDisposable
         await Eventually.EqualAsync(0, _ => Task.FromResult(_devices.Count(device => device.Bucket.Status.LastSync is null)), Patience);
     }
 
-    /// <summary>Random devices sell at a fixed rate. Returns how long each sale took to the last device of its bucket, sorted.</summary>
-    /// <remarks>A delay begins when the sale was due, so a generator that falls behind hides nothing. Every sale must arrive.</remarks>
-    public async Task<TimeSpan[]> SellAsync(int perSecond, int seconds)
+    /// <summary>Random devices upload at a fixed rate. Returns how long each change took to the last of its receivers, sorted.</summary>
+    /// <remarks>A delay begins when the change was due, so a generator that falls behind hides nothing. Each must arrive.</remarks>
+    public async Task<TimeSpan[]> UploadAsync(int perSecond, int seconds)
     {
         _uploads.Clear();
         _delays.Clear();
         var start = _clock.Elapsed;
-        var sales = new Task[perSecond * seconds];
-        for (var sale = 0; sale < sales.Length; sale++)
+        var changes = new Task[perSecond * seconds];
+        for (var change = 0; change < changes.Length; change++)
         {
-            var upload = new Upload(_random.Next(_devices.Count), Due: start + TimeSpan.FromSeconds((double)sale / perSecond));
+            var upload = new Upload(_random.Next(_devices.Count), Due: start + TimeSpan.FromSeconds((double)change / perSecond));
             while (_clock.Elapsed < upload.Due) await Task.Delay(1);
-            sales[sale] = Task.Run(() => CreateAsync(upload));
+
+            var key = NextKeyOf(upload.Device);
+            _uploads[key] = upload;
+            changes[change] = Task.Run(() => ChangeAsync(_devices[upload.Device].Bucket, upload.Device, key));
         }
 
-        await Task.WhenAll(sales);
-        await Eventually.EqualAsync(sales.Length * (DevicesInBucket - 1), _ => Task.FromResult(_delays.Count), Patience);
-        return [.. _delays.GroupBy(arrival => arrival.Key.Key, arrival => arrival.Value).Select(ofSale => ofSale.Max()).Order()];
+        await Task.WhenAll(changes);
+        await Eventually.EqualAsync(changes.Length * ReceiverCount, _ => Task.FromResult(_delays.Count), Patience);
+        return [.. _delays.GroupBy(arrival => arrival.Key.Key, arrival => arrival.Value).Select(delays => delays.Max()).Order()];
     }
 
     public async ValueTask DisposeAsync()
@@ -66,12 +74,12 @@ internal sealed class Fleet(string parentFolder) : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    private Task CreateAsync(Upload upload)
-    {
-        var key = Invariant($"sale-{upload.Due.Ticks}");
-        _uploads[key] = upload;
-        return _devices[upload.Device].Bucket.CreateAsync(key, new Sale(upload.Device, "tea", 450));
-    }
+    protected abstract string BucketOf(int device);
+
+    /// <summary>A key that no other change has.</summary>
+    protected abstract string NextKeyOf(int device);
+
+    protected abstract Task ChangeAsync(OfflineBucket bucket, int device, string key);
 
     private void NoteArrival(int device, IEnumerable<string> keys)
     {
@@ -85,6 +93,4 @@ internal sealed class Fleet(string parentFolder) : IAsyncDisposable
     private sealed record Device(HttpClient Http, OfflineCopy Copy, OfflineBucket Bucket);
 
     private sealed record Upload(int Device, TimeSpan Due);
-
-    private sealed record Sale(int Till, string Item, int Cents);
 }

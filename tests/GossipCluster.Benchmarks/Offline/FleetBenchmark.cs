@@ -8,6 +8,8 @@ namespace GossipCluster.Benchmarks.Offline;
 /// <summary>Measures how soon waiting devices see the change of another device.</summary>
 internal static class FleetBenchmark
 {
+    public const string Heading = "| uploads a second | uploads | p50 / p99 / longest, ms | cores of nodes / application / devices |";
+
     private const int WarmUpSeconds = 10;
 
     private static readonly int[] WarmUpRates = [20, 50, 100, 100, 100, 100];
@@ -31,10 +33,10 @@ internal static class FleetBenchmark
             await using var store = new GossipStore(Path.GetFullPath(parsed.GetValue(Programs)!));
             await store.FormAsync();
             using var application = await SyncApplication.StartAsync(store);
-            await using var fleet = new Fleet(parsed.GetValue(Files)!);
-            await fleet.OpenAsync(parsed.GetValue(Devices), application.Port);
+            await using var fleet = new ShopFleet(parsed.GetValue(Files)!);
+            await fleet.OpenAsync(parsed.GetValue(Devices) / ShopFleet.DevicesInBucket * ShopFleet.DevicesInBucket, application.Port);
 
-            Console.WriteLine("| uploads a second | uploads | p50 / p99 / longest, ms | cores of nodes / application / devices |");
+            Console.WriteLine(Heading);
             foreach (var rate in WarmUpRates) await MeasureAsync(fleet, rate, WarmUpSeconds, CpuTimes);
             await MeasureAsync(fleet, parsed.GetValue(Rate), parsed.GetValue(Seconds), CpuTimes);
 
@@ -43,11 +45,11 @@ internal static class FleetBenchmark
         return command.Parse(args).InvokeAsync();
     }
 
-    private static async Task MeasureAsync(Fleet fleet, int rate, int seconds, Func<TimeSpan[]> cpuTimes)
+    public static async Task MeasureAsync(Fleet fleet, int rate, int seconds, Func<TimeSpan[]> cpuTimes)
     {
         var before = cpuTimes();
         var watch = Stopwatch.StartNew();
-        var delays = await fleet.SellAsync(rate, seconds);
+        var delays = await fleet.UploadAsync(rate, seconds);
         var cores = cpuTimes().Zip(before, (now, then) => Invariant($"{(now - then) / watch.Elapsed:0.00}"));
 
         var times = Invariant($"{Percentile(50):0} / {Percentile(99):0} / {Percentile(100):0}");

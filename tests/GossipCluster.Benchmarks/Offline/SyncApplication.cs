@@ -14,8 +14,7 @@ namespace GossipCluster.Benchmarks.Offline;
 internal sealed class SyncApplication(Process process, int port) : IDisposable
 {
     public const string Command = "offline-application";
-
-    private const string BucketType = "shops";
+    public const string BucketType = "shops";
 
     public int Port => port;
 
@@ -45,7 +44,7 @@ internal sealed class SyncApplication(Process process, int port) : IDisposable
         builder.Logging.SetMinimumLevel(LogLevel.Warning).AddConsole(console => console.LogToStandardErrorThreshold = LogLevel.Trace);
         await using var app = builder.Build();
         var options = new OfflineEndpointOptions { Store = store, UserName = http => http.Request.Headers.Authorization };
-        app.MapGossipOffline("/sync", BucketType, _ => OfflineAccess.Write, options);
+        app.MapGossipOffline("/sync", BucketType, AccessOf, options);
         await app.StartAsync();
 
         Console.WriteLine(app.Urls.Single());
@@ -63,5 +62,13 @@ internal sealed class SyncApplication(Process process, int port) : IDisposable
     {
         process.Kill();
         process.Dispose();
+    }
+
+    private static OfflineAccess AccessOf(OfflineRequest request)
+    {
+        if (request.Bucket != JobFleet.Bucket) return OfflineAccess.Write;
+
+        var user = request.UserName["Bearer ".Length..];
+        return OfflineAccess.Write.Where<Job>(job => job.Assignee == user).HandingOver();
     }
 }
