@@ -29,10 +29,15 @@
     - href: develop/dotnet-classes.md
     - href: develop/dotnet-transactions.md
     - href: develop/unique.md
-    - href: develop/offline.md
     - href: develop/change-feed.md
     - href: develop/subscriptions.md
+    - href: develop/offline.md
     - href: develop/offline-endpoint.md
+    - href: develop/offline-queries.md
+    - href: develop/offline-conflicts.md
+    - href: develop/offline-recovery.md
+    - href: develop/offline-file.md
+    - href: develop/offline-network.md
     - href: develop/scripts.md
     - href: develop/import-export.md
     - href: develop/moving-from-redis.md
@@ -66,6 +71,8 @@
     - href: incidents/network-split.md
     - href: incidents/majority-lost.md
     - href: incidents/deleted-by-mistake.md
+    - href: incidents/cluster-lost.md
+    - href: incidents/device-stolen.md
 - name: Reference
   items:
     - href: reference/cli.md
