@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
@@ -94,6 +95,37 @@ public sealed class SyncEndpointsTests : IDisposable
 
         Assert.InRange(_last!.Changes.Count, 1, 999);
         Assert.All(_last.Changes, change => Assert.Null(change.Refusal));
+    }
+
+    [Fact]
+    public async Task A_long_selection_counts_neither_for_the_size_of_a_request_nor_against_its_wait()
+    {
+        await using var node = new MemoryNode();
+        await StartAsync(node);
+        _release.SetResult();
+        var access = """{"reads":[]""".PadRight((64 << 10) - 1) + "}";
+
+        Assert.Equal(FromStore, await SyncAsync(Selected(4 << 10)));
+        Assert.Equal(TimeSpan.FromSeconds(60), _last!.WaitTime);
+        Assert.Equal(FromStore, await SyncAsync(Selected(1280 << 10)));
+        Assert.Equal(TimeSpan.Zero, _last.WaitTime);
+
+        string Selected(int ownBytes) => $$"""{"access":{{access}},{{Wait.PadRight(ownBytes)[1..]}}""";
+    }
+
+    [Theory]
+    [InlineData("""{"version":1,"device":"till","extended":true}""", "400 bad-sync")]
+    [InlineData("""{"version":2,"device":"till","extended":true}""", "400 unsupported-version")]
+    [InlineData("""{"version":1,"device":"till","access":{"reads":[]}}""", "409 older-nodes")]
+    [InlineData("""{"version":2,"device":"till","access":{"writes":[]}}""", "409 older-nodes")]
+    public async Task During_an_upgrade_a_device_is_told_to_fall_back_unless_it_has_a_selection(string request, string problem)
+    {
+        await using var node = new MemoryNode();
+        await StartAsync(node);
+        var older = new WriteReply.Refused(new OperationError(OperationProblem.OlderNodes, "Upgrade.", DataType.Document));
+        node.Store.OnWriteAsync = command => ValueTask.FromResult<WriteReply?>(command.Operation.Needs is null ? null : older);
+
+        Assert.Equal(problem, await SyncAsync(request));
     }
 
     private async Task StartAsync(MemoryNode node)
