@@ -62,6 +62,9 @@ internal sealed record Change(
 
     public AtRestore AtRestore { get; init; }
 
+    /// <summary>True for an applied change that has failed in another era. A backup can have either outcome.</summary>
+    public bool HasTwoOutcomes { get; init; }
+
     /// <summary>After a restore, the changes that it must not overtake. It is parked for as long as one of them is.</summary>
     public IReadOnlyList<long>? Behind { get; init; }
 

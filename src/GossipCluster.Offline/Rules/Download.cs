@@ -27,7 +27,7 @@ internal sealed class Download(StoredBucket stored, RangeComparison comparison, 
     {
         foreach (var key in write.Documents.Keys.Union(expected.Keys.Where(comparison.Settles), StringComparer.Ordinal))
         {
-            if (expected.Of(key).Document is not { } own) continue;
+            if (expected.NewestOf(key) is not { } own) continue;
 
             var replacement = write.Documents.TryGetValue(key, out var document) ? document?.Json : stored.ConfirmedText(key);
             stored.Saved.Save(key, own, replacement, now, write);

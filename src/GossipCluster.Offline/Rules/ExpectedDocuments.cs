@@ -15,6 +15,13 @@ internal sealed class ExpectedDocuments(StoredBucket stored, IEnumerable<Change>
 
     public IEnumerable<string> Keys => _steps.Select(steps => steps.Key);
 
+    /// <summary>The newest version that the device has of its confirmed document. An own creation is another document.</summary>
+    public JsonObject? NewestOf(string key)
+    {
+        var isCreated = _steps[key].Any(entry => entry.Step.Kind == StepKind.Create);
+        return isCreated && stored.Confirmed.Find(key) is { IsTooLarge: false } ? stored.ConfirmedDocument(key) : Of(key).Document;
+    }
+
     public (JsonObject? Document, uint? Identity) Of(string key)
     {
         var confirmed = stored.Confirmed.Find(key);

@@ -27,6 +27,12 @@ internal sealed class MarkCheck(BucketDraft bucket, DeviceRoster roster, SyncDev
         }
 
         if (mark is null && IsYoungerThanBackup) return await Register(request.Mark!.Value);
+        if (mark is { Revision: 0 } && mark.Id != request.Mark && IsYoungerThanBackup)
+        {
+            // A registration has arrived late, or its reply was lost. Its mark has processed nothing, so nothing can count twice.
+            mark = mark with { Id = request.Mark!.Value, Era = request.History.Era };
+            await roster.Store(request.Device, mark);
+        }
 
         var status = request.Mark is null ? DeviceStatus.Ok : await Compare(mark);
         if (status != DeviceStatus.Ok) return (status, null);

@@ -99,7 +99,7 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
             // It has failed in another era than the one that this cluster was restored from.
             write.Changes[change.Id] = null;
             write.Reports[change.Id] = null;
-            change = failed;
+            change = failed with { HasTwoOutcomes = true };
         }
 
         Keep(change, hasEffect: stored.Rules.KeepsAppliedChanges);

@@ -59,7 +59,7 @@ internal sealed class RestoredMark
     {
         Verdict.Applied => finished.State == ChangeState.Applied,
         Verdict.Refused => finished.State == ChangeState.Refused,
-        Verdict.Forgotten => finished.Id <= _lastProcessedId,
+        Verdict.Forgotten => finished.Id <= _lastProcessedId && !finished.HasTwoOutcomes,
         _ => false,
     };
 }

@@ -73,6 +73,18 @@ public sealed class MarkCheckTests
         Assert.Equal(DeviceStatus.MarkLost, _new.Sync(_upload).Status);
     }
 
+    [Theory]
+    [InlineData(false, DeviceStatus.Ok)]
+    [InlineData(true, DeviceStatus.MarkLost)]
+    public void A_younger_device_takes_the_place_of_a_late_registration_unless_that_has_uploaded(bool hasUploaded, DeviceStatus status)
+    {
+        var late = _new.Register(Till).Mark;
+        Assert.NotEqual(_lost.Mark, late);
+        if (hasUploaded) _new.Sync(_new.Request([Change(1)]) with { Mark = late });
+
+        Assert.Equal(status, _new.Sync(_upload).Status);
+    }
+
     [Fact]
     public void No_device_comes_back_without_proof()
     {

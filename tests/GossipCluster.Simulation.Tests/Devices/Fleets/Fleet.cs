@@ -35,9 +35,9 @@ internal sealed class Fleet
 
     public int ReplyCount => _links.Sum(link => link.ReplyCount);
 
-    private Simulation World => _store.World;
+    public ClusterLine Cluster => _office.Cluster;
 
-    private ClusterLine Cluster => _office.Cluster;
+    private Simulation World => _store.World;
 
     public void Step()
     {

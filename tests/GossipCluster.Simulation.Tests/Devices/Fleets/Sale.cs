@@ -66,7 +66,9 @@ internal sealed class Sale(params Deed[] deeds)
 
     public int Label => deeds[0].Label;
 
-    /// <summary>True once the application has repeated it on whatever documents it saw then, or if it has been sent without identities.</summary>
+    public HashSet<int> SendingFiles { get; } = [];
+
+    /// <summary>True once the application has repeated it on whatever documents it saw, or if it was sent without identities.</summary>
     public bool IsForAnyDocument { get; set; }
 
     public override string ToString() => $"sale {Label} ({string.Join<Deed>(", ", deeds)})";

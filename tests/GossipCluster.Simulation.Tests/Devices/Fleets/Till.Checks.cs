@@ -55,6 +55,14 @@ internal sealed partial class Till
         }
     }
 
+    /// <summary>If another copy has sent a change again, and the mark has dropped its outcome, only that copy can report it.</summary>
+    private void NoteDroppedOutcomes(Outcomes mark)
+    {
+        var dropped = Copy.Stored.Kept.From(0).Where(kept =>
+            mark.MayHaveDropped(kept.Run, kept.Start) || mark.Runs.Any(run => run.Run == kept.Run && kept.Number <= run.Uncertain));
+        _givenUp.UnionWith(dropped.Select(kept => _sales[kept.Id]).Where(sale => sale.SendingFiles.Any(file => file != _fileNumber)));
+    }
+
     private void CheckSaved(string key, Job old)
     {
         if (_sales.Values.SelectMany(sale => sale.Deeds).Any(deed => deed.Key == key && deed.Verb == Verb.Delete)) return;

@@ -107,6 +107,8 @@ internal sealed partial class Till
     {
         var request = Copy.NextRequest(waitSeconds, uploads);
         var sales = Copy.Stored.Unprocessed.ToDictionary(change => (change.Run, change.Number), change => _sales[change.Id]);
+        foreach (var change in request.Changes) sales[(change.Run, change.Number)].SendingFiles.Add(_fileNumber);
+
         var changes = request.Changes.Select(one => $"{one.Start}.{one.Number}={sales[(one.Run, one.Number)].Label}{one.Refusal?.Error}");
         World.Trace($"{this} sends [{string.Join(' ', changes)}] in version {request.Version}, at revision {request.Revision}");
         return new TillRequest(User, request, sales, [.. _file.Load().Documents.Values.Select(document => document!.Tag)]);
@@ -122,6 +124,7 @@ internal sealed partial class Till
         if (ReferenceEquals(received, Received.Nothing)) return;
 
         CheckReply(received, before, cluster);
+        if (reply.Era != request.Era) NoteDroppedOutcomes(reply.Outcomes!);
         foreach (var id in Copy.ParkedIds())
         {
             if (Copy.RepeatParked(id, Now) is not { } repeat) continue;
@@ -136,6 +139,9 @@ internal sealed partial class Till
 
     private Deed WorkOn(string key, int label)
     {
+        // To use the key of a job again that has yet to come back would be a conflict.
+        var isAway = !Copy.Exists(key) && _sales.Values.SelectMany(sale => sale.Deeds).Any(deed => deed.Key == key);
+        if (isAway && !Plan.HasConflicts) key = $"{key}-{label}";
         if (Job.Parse(Copy.Read(key)) is not { } job) return new Deed(Verb.Create, key, label, new Job(label, [], User));
         if (Plan.HasConflicts && _random.OneIn(6)) return new Deed(Verb.Delete, key, label, job);
         return new Deed(Verb.Add, key, label, job) { NewOwners = Plan.HasConflicts && _random.OneIn(4) ? _office.AnyOwners() : null };
