@@ -3,6 +3,7 @@ using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Runtime;
 using GossipCluster.Actors.Store;
 using GossipCluster.Commands.Nodes;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Embedding;
 using GossipCluster.Node.Http;
@@ -88,7 +89,8 @@ public sealed class WatchedServer : IHttpNode, IAsyncLifetime
         // The sample state has no other nodes, so the server sends no requests to any.
         var cluster = new MemoryCluster(8, "b");
         var state = Sample.Of<ClusterState>() with { IsProvisional = false };
-        state = state with { Nodes = [.. state.Nodes.Select(node => node with { Facts = node.Facts! with { Version = "0.5.0" } })] };
+        var facts = state.Nodes[0].Facts! with { Version = "0.5.0", Capabilities = Capabilities.All };
+        state = state with { Nodes = [.. state.Nodes.Select(node => node with { Facts = facts })] };
         services.AddSingleton(Proxy.Of<ICluster>((call, arguments) => call.Name == "get_State" ? state : call.Invoke(cluster, arguments)));
         services.AddSingleton(new AccessTokens(() => cluster.Table, secret: null, TimeProvider.System));
         services.AddSingleton(Sample.Of<IRepairs>()).AddSingleton(Sample.Of<IAudits>()).AddSingleton(Sample.Of<IPurges>());

@@ -128,6 +128,21 @@ public sealed class SyncEndpointsTests : IDisposable
         Assert.Equal(problem, await SyncAsync(request));
     }
 
+    [Fact]
+    public async Task No_device_reaches_the_store_while_a_backup_is_restored()
+    {
+        await using var node = new MemoryNode();
+        await StartAsync(node);
+        _release.SetResult();
+
+        await node.SendAsync("PUT", "/cluster/restore", Encoding.UTF8.GetBytes("""{"backup":"b"}"""), "application/json");
+        Assert.Equal("503 unavailable", await SyncAsync(Read));
+
+        await node.PostAsync("/cluster/restore/complete", "{}");
+        Assert.Equal(FromStore, await SyncAsync(Read));
+        Assert.Equal(new History(node.Cluster.Id, Era: 0), _last!.History);
+    }
+
     private async Task StartAsync(MemoryNode node)
     {
         await node.InitializeAsync();
