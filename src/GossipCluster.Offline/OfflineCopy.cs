@@ -82,7 +82,7 @@ public sealed class OfflineCopy : IAsyncDisposable
     public Task SyncAsync(CancellationToken cancel = default) => Task.WhenAll(Buckets.Select(bucket => bucket.SyncAsync(cancel)));
 
     /// <summary>Deletes a bucket from the file, but not from the cluster. It is no error if the file lacks it.</summary>
-    /// <exception cref="InvalidOperationException">It has waiting or failed changes, and they may not be discarded.</exception>
+    /// <exception cref="InvalidOperationException">It has waiting or failed changes or saved documents, and must keep them.</exception>
     public async Task RemoveBucketAsync(string name, bool discardChanges = false, CancellationToken cancel = default)
     {
         var removed = await Task.Run(() => WhileOpen(() => Remove(name, discardChanges)), cancel).ConfigureAwait(false);
@@ -143,6 +143,8 @@ public sealed class OfflineCopy : IAsyncDisposable
         if (!_buckets.TryGetValue(name, out var bucket)) return null;
         if (!discardChanges && bucket.Status is not { WaitingCount: 0, FailedCount: 0 })
             throw new InvalidOperationException($"The bucket '{name}' has waiting or failed changes. To drop them, set discardChanges.");
+        if (!discardChanges && bucket.Status.SavedCount > 0)
+            throw new InvalidOperationException($"The bucket '{name}' has saved documents. To drop them, set discardChanges.");
 
         new BucketFile(_file, name).Delete();
         bucket.Copy.Close();

@@ -61,6 +61,8 @@ async Task FillAsync()
         await PrintErrorAsync(SellAsync(full.Bucket("shop"), count: 1_000));
     }
 
+    // An encrypted copy has no room, so the file must still open without a key.
+    await PrintErrorAsync(OpenEncryptedAsync("a", previous: "b"));
     await using var copy = await OpenAsync();
     await PrintErrorAsync(copy.SyncAsync());
     File.Delete(filler);

@@ -42,6 +42,8 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 
     public void Commit(BucketWrite write) => file.InTransaction(() =>
     {
+        if (RemovesData(write)) file.NoteDeletion();
+
         var state = JsonSerializer.Serialize(write.State, StoredJson.Rows.BucketState);
         file.Execute(
             "INSERT INTO buckets VALUES (?1, ?2, ?3) ON CONFLICT DO UPDATE SET json = ?2, checksum = ?3", bucket, state, ChecksumOf(state));
@@ -55,6 +57,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
 
     public void Delete() => file.InTransaction(() =>
     {
+        file.NoteDeletion();
         Indexes.Delete();
         file.Execute("UPDATE device SET removed_start = max(removed_start, ?1)", LoadState().Start);
         string[] tables = ["buckets", "changes", "documents", "kept", "reports", "saved"];
@@ -98,6 +101,23 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
             "SELECT id, age, bytes FROM kept WHERE bucket = ?1", row => (row.GetInt64(0), row.GetInt64(1), row.GetInt64(2)), bucket);
         var resent = LoadRows("kept", StoredJson.Rows.Change, "is_resent").ToDictionary(change => change.Id);
         foreach (var (id, age, bytes) in sizes) all.Kept[id] = new KeptChange(TimeSpan.FromTicks(age), bytes, resent.GetValueOrDefault(id));
+    }
+
+    /// <summary>Dropping an applied change removes nothing while its documents exist. So a till that only sells needs no rewrite.</summary>
+    private bool RemovesData(BucketWrite write)
+    {
+        if (write.Documents.ContainsValue(null) || write.Saved.ContainsValue(null) || write.Reports.ContainsValue(null)) return true;
+        if (DeletedChanges("changes", write.Changes).Any(change => change is not { HasFailed: false })) return true;
+
+        return DeletedChanges("kept", write.Kept).Any(change => change is null || change.Steps.Any(step => TextOf(step.Key) is null));
+    }
+
+    /// <summary>The stored changes that a write is about to delete. A damaged one is null.</summary>
+    private IEnumerable<Change?> DeletedChanges<T>(string table, SortedDictionary<long, T?> written)
+    {
+        var select = $"SELECT json, checksum FROM {table} WHERE bucket = ?1 AND id = ?2";
+        var ids = written.Where(row => row.Value is null).Select(row => row.Key);
+        return ids.SelectMany(id => file.Query(select, row => IntactRowOf(row, StoredJson.Rows.Change), bucket, id));
     }
 
     private void DeleteRow(string table, long id) => file.Execute($"DELETE FROM {table} WHERE bucket = ?1 AND id = ?2", bucket, id);

@@ -33,6 +33,9 @@ internal sealed partial class CopyFile
         if (key != _key) Rewrite(key);
     }
 
+    /// <summary>Makes <see cref="TryCompact"/> due, even after a crash. Call it in the transaction that removes data.</summary>
+    public void NoteDeletion() => Execute("UPDATE device SET has_deletions = 1 WHERE NOT has_deletions");
+
     /// <summary>Rewrites the file if it may have fragments of deleted rows. After a failure, the next call tries again.</summary>
     /// <remarks>SQLite overwrites a deleted row, but not what it has left behind when it moved the row between pages.</remarks>
     public void TryCompact()

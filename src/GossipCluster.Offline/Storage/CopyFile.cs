@@ -14,7 +14,6 @@ internal sealed partial class CopyFile : IDisposable
     private readonly IDisposable _lock;
     private FileKey? _key;
     private SqliteDatabase? _database;
-    private bool _hasDeleted;
     private bool _isClosed;
 
     /// <summary>Opens a file, or creates it for a device of this name. A file that it refuses stays unchanged.</summary>
@@ -55,12 +54,7 @@ internal sealed partial class CopyFile : IDisposable
 
     public List<string> Buckets() => Query("SELECT bucket FROM buckets", row => row.GetString(0));
 
-    /// <summary>Runs a statement. A transaction whose statements delete rows makes <see cref="TryCompact"/> due.</summary>
-    public void Execute(string sql, params object?[] values)
-    {
-        Database.Execute(sql, values);
-        _hasDeleted |= sql.StartsWith("DELETE", StringComparison.Ordinal) && Database.ChangedRows > 0;
-    }
+    public void Execute(string sql, params object?[] values) => Database.Execute(sql, values);
 
     /// <inheritdoc cref="SqliteDatabase.Rows"/>
     public IEnumerable<SqliteStatement> Rows(string sql, params object?[] values) => Database.Rows(sql, values);
@@ -74,9 +68,7 @@ internal sealed partial class CopyFile : IDisposable
         Execute("BEGIN EXCLUSIVE");
         try
         {
-            _hasDeleted = false;
             write();
-            if (_hasDeleted) Execute("UPDATE device SET has_deletions = 1 WHERE NOT has_deletions");
             Execute("COMMIT");
         }
         finally

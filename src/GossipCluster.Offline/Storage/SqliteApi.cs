@@ -30,7 +30,6 @@ internal static unsafe partial class SqliteApi
     [LibraryImport(Name)] public static partial int sqlite3_close_v2(nint database);
     [LibraryImport(Name)] public static partial nint sqlite3_errmsg(nint database);
     [LibraryImport(Name)] public static partial int sqlite3_get_autocommit(nint database);
-    [LibraryImport(Name)] public static partial int sqlite3_changes(nint database);
     [LibraryImport(Name)] public static partial int sqlite3_bind_null(nint statement, int place);
     [LibraryImport(Name)] public static partial int sqlite3_bind_int64(nint statement, int place, long value);
     [LibraryImport(Name)] public static partial int sqlite3_bind_text(nint statement, int place, in byte start, int length, nint free);

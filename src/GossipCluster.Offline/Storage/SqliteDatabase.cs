@@ -37,9 +37,6 @@ internal sealed class SqliteDatabase : IDisposable
 
     public bool IsInTransaction => sqlite3_get_autocommit(Handle) == 0;
 
-    /// <summary>How many rows the last statement has inserted, updated or deleted.</summary>
-    public int ChangedRows => sqlite3_changes(Handle);
-
     private nint Handle => _handle != 0 ? _handle : throw new ObjectDisposedException(nameof(SqliteDatabase));
 
     /// <summary>Without values, the text can have several statements.</summary>

@@ -1,4 +1,6 @@
+using GossipCluster.Client;
 using GossipCluster.Extensions;
+using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Storage;
@@ -101,6 +103,48 @@ public sealed class RemovalTests : FileTest
         Assert.Equal(1_000, CopyOf().Bucket("other").Keys().Count);
     }
 
+    [Theory]
+    [InlineData("applied", 0)]
+    [InlineData("dismissed", 1)]
+    [InlineData("deleted", 1)]
+    public async Task A_finished_change_makes_a_rewrite_due_only_if_its_data_is_gone(string fate, int isDue)
+    {
+        var clock = new FakeTimeProvider();
+        var shop = await StartSyncedAsync(options: new() { Clock = clock, SyncsInBackground = false });
+        await shop.Query<Totals>().OrderBy(totals => totals.Count).ToListAsync(Cancel);
+        if (fate == "dismissed") Access = OfflineAccess.Read;
+        await CountAsync(shop);
+        await shop.PutAsync("job", new Order(), Cancel);
+        if (fate == "deleted") await shop.DeleteAsync("job", Cancel);
+        await shop.SyncAsync(Cancel);
+        clock.Advance(TimeSpan.FromDays(8));
+
+        await CountAsync(shop);
+        await shop.SyncAsync(Cancel);
+        foreach (var failed in shop.FailedChanges()) await shop.DismissAsync(failed, Cancel);
+
+        await CopyOf().BackupAsync(PathOf("backup"), Cancel);
+        using var backup = new CopyFile(PathOf("backup"), "till");
+        Assert.Equal(isDue, backup.NumberOf("SELECT has_deletions FROM device"));
+    }
+
+    [Fact]
+    public async Task A_bucket_with_saved_documents_is_removed_only_on_request()
+    {
+        await Cluster.PutAsync("shop", "job", Large, cancel: Cancel);
+        var shop = await StartSyncedAsync();
+        await ((GossipClusterClient)Node.Client).JsonAsync(HttpMethod.Post, "/types/shops/buckets/shop/restores", cancel: Cancel);
+        await Cluster.DeleteAsync("shop", "job", cancel: Cancel);
+        await FailingSyncAsync(shop);
+        await shop.AcceptResetAsync(Cancel);
+        await shop.SyncAsync(Cancel);
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => CopyOf().RemoveBucketAsync("shop", cancel: Cancel));
+        await CopyOf().RemoveBucketAsync("shop", discardChanges: true, Cancel);
+
+        AssertGone();
+    }
+
     [Fact]
     public async Task A_damaged_file_of_version_0_5_is_neither_upgraded_nor_rewritten()
     {
@@ -116,18 +160,14 @@ public sealed class RemovalTests : FileTest
     [Fact]
     public async Task A_rewrite_keeps_the_permissions_and_a_link_to_the_file()
     {
-        Assert.SkipWhen(OperatingSystem.IsWindows(), "Links and modes need Unix.");
-        if (OperatingSystem.IsWindows()) return;
-
-        const UnixFileMode Private = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         WriteOldFile();
-        File.SetUnixFileMode(PathOf(), Private);
-        File.CreateSymbolicLink(PathOf("link"), PathOf());
+        Platform.SetMode(PathOf(), "600");
+        Platform.LinkFolder(PathOf("link"), PathOf());
 
         await StartAsync("link");
 
         AssertGone();
-        Assert.Equal(Private, File.GetUnixFileMode(PathOf()));
+        Assert.Equal("600", Platform.ModeOf(PathOf()));
         await Assert.ThrowsAsync<IOException>(() => StartAsync());
     }
 
