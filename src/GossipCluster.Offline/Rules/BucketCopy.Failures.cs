@@ -22,7 +22,8 @@ internal sealed partial class BucketCopy
         if (LacksBase(failed)) throw Refusal.LacksBase.ToException();
 
         var repeat = Draft(failed.Steps, now, [failed]);
-        return Enqueue(failed.Refusal?.Error == Refusal.Repeated ? repeat with { Repeats = null } : repeat, [failed]);
+        if (failed.Refusal?.Error == Refusal.Repeated) repeat = repeat with { Repeats = null, IsDone = false };
+        return Enqueue(repeat, [failed]);
     }
 
     /// <summary>Repeats a parked change if its documents are back, and it fits them. Returns null otherwise.</summary>

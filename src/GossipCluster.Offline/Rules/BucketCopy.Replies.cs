@@ -83,6 +83,7 @@ internal sealed partial class BucketCopy
 
     private Received CommitAndDescribe(BucketWrite write, OutcomeWriter outcomes)
     {
+        outcomes.Finish();
         var touched = write.Changes.Keys.SelectMany(id => _outbox.Find(id)?.ChangedKeys() ?? []);
         List<string> keys = [.. write.Documents.Keys.Union(touched, StringComparer.Ordinal)];
         List<string> saved = [.. write.Saved.Values.Select(version => version?.Key).OfType<string>()];

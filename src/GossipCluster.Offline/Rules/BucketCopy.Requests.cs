@@ -7,6 +7,7 @@ namespace GossipCluster.Offline.Rules;
 internal sealed partial class BucketCopy
 {
     private static readonly Refusal TooLargeToSend = new(Refusal.TooLarge, "The server or a proxy accepts no request of this size.");
+    private static readonly Refusal AlreadyDone = new(Refusal.Repeated, "The restored cluster has the change that this one repeats.");
 
     private readonly RequestBudget<SentChange> _changeBudget = new(RequestJson.Write);
     private readonly RequestBudget<RangeQuestion> _rangeBudget = new(RequestJson.Write);
@@ -112,6 +113,8 @@ internal sealed partial class BucketCopy
 
             positions.Add(change.Id, positions.Count);
             var refusal = change.Id == _unsendableId ? TooLargeToSend : change.Refusal;
+            if (change.IsDone) refusal = AlreadyDone;
+
             var needs = change.Needs().Where(positions.ContainsKey).Select(id => positions[id]);
             var whole = ToSend(change, [.. needs]);
             var sent = refusal is null ? FitToServer(change.Id, whole, isFirst: positions.Count == 1) : whole.Refused(refusal);

@@ -48,6 +48,9 @@ internal sealed record Change(
     /// <summary>True if it replaces several failed changes. <see cref="Repeats"/> names only the first.</summary>
     public bool IsMerged { get; init; }
 
+    /// <summary>True for a repeat whose first change this era has applied. The mark may forget that before the upload.</summary>
+    public bool IsDone { get; init; }
+
     /// <summary>How often the device has repeated it by itself.</summary>
     public int Attempts { get; init; }
 
@@ -62,7 +65,7 @@ internal sealed record Change(
 
     public AtRestore AtRestore { get; init; }
 
-    /// <summary>True for an applied change that has failed in another era. A backup can have either outcome.</summary>
+    /// <summary>True if it has failed in one era, and may have been applied in another. A backup can have either outcome.</summary>
     public bool HasTwoOutcomes { get; init; }
 
     /// <summary>After a restore, the changes that it must not overtake. It is parked for as long as one of them is.</summary>

@@ -107,6 +107,35 @@ public sealed class BucketCopyTests
         Assert.Equal((ResetCause.MarkLost, 1), (_copy.Reset, Shown));
     }
 
+    [Theory]
+    [InlineData(0, "repeated")]
+    [InlineData(1, "uncertain")]
+    public void A_repeat_is_not_sent_to_a_cluster_that_may_have_its_first_change(long uncertain, string error)
+    {
+        var run = new RunOutcome(7, Start: 1, Last: 1, Uncertain: 0, [new RefusedSpan(1, 1, new Refusal("forbidden", "No."))]);
+        var first = _copy.Make([Count], Now);
+        _copy.Receive(_copy.NextRequest(), Reply(last: 1) with { Era = 1, Outcomes = new(0, [run]), Ranges = [] }, Now);
+        var restarted = new BucketCopy(_file, "till", () => 8);
+        restarted.Repeat(first.Id, Now);
+
+        var restored = new Outcomes(Forgotten: 0, [run with { Uncertain = uncertain, Refused = [] }]);
+        restarted.Receive(restarted.NextRequest(), Reply(last: 1) with { Era = 2, Outcomes = restored, Ranges = [] }, Now);
+
+        Assert.Equal(error, Assert.Single(restarted.NextRequest().Changes).Refusal?.Error);
+    }
+
+    [Fact]
+    public void A_lost_document_is_saved_although_a_creation_of_the_device_takes_its_key()
+    {
+        _copy.Make([new Step("k", StepKind.Create, """{"n":1}""")], Now);
+        _copy.Receive(_copy.NextRequest(uploads: false), Reply(last: 0, count: 5), Now);
+        _copy.Receive(_copy.NextRequest(), Reply(last: 0) with { Era = 9, Ranges = [] }, Now);
+
+        _copy.Receive(_copy.NextRequest(), Reply(last: 1, count: 1) with { Era = 9 }, Now);
+
+        Assert.Equal("""{"n":5}""", Assert.Single(_file.Load().Saved).Value!.Json);
+    }
+
     [Fact]
     public void A_reply_that_refers_to_an_unannounced_document_is_refused()
     {

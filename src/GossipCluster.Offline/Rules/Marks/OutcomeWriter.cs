@@ -8,9 +8,7 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
 {
     private readonly HashSet<long> _failedIds = [];
     private readonly Dictionary<ulong, Change> _lastMovedByOldRun = [];
-
-    // The unique ids of the changes whose numbers may belong to others.
-    private readonly HashSet<ulong> _numberless = [];
+    private readonly RepeatLines _lines = new();
 
     // Version 1 has not told the node these identities, so it has picked others.
     private readonly HashSet<KeyValuePair<string, uint>> _unusedIdentities = [];
@@ -21,23 +19,24 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
     public List<Change> Moved { get; } = [];
 
     /// <summary>True if another process has continued a run of this file.</summary>
-    public bool HasFoundFork => _numberless.Count > 0;
+    public bool HasFoundFork { get; private set; }
 
     public void Take(Change unprocessed, MarkReading mark)
     {
         var verdict = mark.VerdictOf(unprocessed);
-        var change = Corrected(unprocessed);
-        if (verdict is Verdict.Unproven or Verdict.Displaced) change = WithoutNumber(change);
+        HasFoundFork |= verdict is Verdict.Unproven or Verdict.Displaced;
+        _lines.Take(unprocessed, verdict);
 
+        var change = Corrected(_lines.Correct(unprocessed));
         switch (verdict)
         {
             case Verdict.Applied:
                 Apply(mark.HasIds(change) || !stored.Rules.NamesIds ? change : WithoutCreatedIdentities(change));
                 break;
-            case Verdict.Refused:
+            case Verdict.Refused when change.Refusal != Refusal.Uncertain:
                 Fail(change with { State = ChangeState.Refused, Refusal = mark.RefusalOf(change) });
                 break;
-            case Verdict.Forgotten:
+            case Verdict.Refused or Verdict.Forgotten:
                 Fail(change.AsUncertain());
                 break;
             case Verdict.Displaced when !KeptChange.IsRefusal(change):
@@ -52,6 +51,20 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
         }
     }
 
+    /// <summary>Corrects the changes that had failed before, because they may yet be repeated.</summary>
+    public void Finish()
+    {
+        if (_lines.IsEmpty) return;
+
+        foreach (var id in stored.Outbox.Failed.Keys)
+        {
+            if (stored.ChangeAfter(write, id) is not { } failed) continue;
+
+            var corrected = _lines.Correct(failed);
+            if (corrected != failed) write.Changes[id] = corrected;
+        }
+    }
+
     /// <summary>Reports a change as uncertain, and never sends it again.</summary>
     public void Doubt(Change change)
     {
@@ -63,7 +76,6 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
     private Change Corrected(Change change)
     {
         if (change.Refusal is null && _failedIds.Overlaps(change.Needs())) change = change with { Refusal = Refusal.FollowsRefused };
-        if (change.Repeats is { Number: > 0 } first && _numberless.Contains(first.Id)) change = Repeating(change, new(first.Id));
         if (change.Identities is { } named && _unusedIdentities.Overlaps(named))
             change = change with { Identities = named.Where(one => !_unusedIdentities.Contains(one)).ToDictionary(StringComparer.Ordinal) };
         return change;
@@ -73,19 +85,6 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
     {
         if (change.Creates is { } created) _unusedIdentities.UnionWith(created);
         return change with { Creates = null };
-    }
-
-    /// <summary>A repeat must not count as done because another change with that number was applied.</summary>
-    private Change WithoutNumber(Change change)
-    {
-        _numberless.Add(change.UniqueId);
-        return Repeating(change, change.Repeats ?? new RepeatedChange(change.UniqueId));
-    }
-
-    private Change Repeating(Change change, RepeatedChange first)
-    {
-        if (stored.Outbox.Failed.TryGetValue(change.Id, out var failed)) write.Changes[change.Id] = failed with { Repeats = first };
-        return change with { Repeats = first };
     }
 
     private void Apply(Change change)
@@ -107,6 +106,7 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
 
     private void Fail(Change failed)
     {
+        if (failed.AtRestore != AtRestore.None && !KeptChange.IsRefusal(failed)) failed = failed with { HasTwoOutcomes = true };
         Keep(failed, hasEffect: !stored.Rules.KeepsRefusals);
         var isResent = !stored.Outbox.Waiting.ContainsKey(failed.Id);
         if (isResent && (KeptChange.IsRefusal(failed) || !stored.Rules.RevisesOutcomes)) return;

@@ -44,12 +44,20 @@ internal sealed class RestoredMark
 
     public void Heal(OutcomeWriter outcomes, BucketWrite write)
     {
+        foreach (var (id, failed) in _stored.Outbox.Failed.Where(row => row.Value.IsDone))
+        {
+            write.Changes[id] = failed with { IsDone = false };
+        }
+
         var order = new WriteOrder();
         foreach (var change in _changes.Where(change => change.State == ChangeState.Waiting || !IsUnchanged(change)))
         {
             var wasApplied = change.State == ChangeState.Applied || change.AtRestore == AtRestore.Applied;
             var atRestore = wasApplied ? AtRestore.Applied : AtRestore.Waiting;
-            var queued = change with { State = ChangeState.Waiting, AtRestore = atRestore, Attempts = 0, Behind = order.Add(change) };
+            var queued = change with
+            {
+                State = ChangeState.Waiting, AtRestore = atRestore, Attempts = 0, IsDone = false, Behind = order.Add(change),
+            };
             _stored.Requeue(queued, write);
             outcomes.Take(queued, _mark);
         }
