@@ -22,7 +22,7 @@ internal sealed partial class BucketCopy
         if (LacksBase(failed)) throw Refusal.LacksBase.ToException();
 
         var repeat = Draft(failed.Steps, now, [failed]);
-        if (failed.Refusal?.Error == Refusal.Repeated) repeat = repeat with { Repeats = null, IsDone = false };
+        if (failed.Refusal?.Error == Refusal.Repeated) repeat = repeat with { Repeats = null, LostPlace = null, IsDone = false };
         return Enqueue(repeat, [failed]);
     }
 
@@ -55,7 +55,7 @@ internal sealed partial class BucketCopy
     {
         if (steps.All(step => step.OnlyDefaults))
         {
-            Dismiss(failed);
+            Dismiss(failed, isResolved: true);
             return null;
         }
 
@@ -72,7 +72,7 @@ internal sealed partial class BucketCopy
     {
         if (!_outbox.Failed.TryGetValue(id, out var failed)) return false;
 
-        Dismiss([failed]);
+        Dismiss([failed], isResolved: false);
         return true;
     }
 
@@ -83,10 +83,11 @@ internal sealed partial class BucketCopy
         Stored.Commit(write);
     }
 
-    private void Dismiss(IReadOnlyList<Change> failed)
+    private void Dismiss(IReadOnlyList<Change> failed, bool isResolved)
     {
         var write = new BucketWrite(State);
         RemoveFailed(failed, repeat: null, write);
+        foreach (var change in isResolved ? failed : []) Stored.Reports.NoteRepeat(change.Id, write);
         Stored.Commit(write);
     }
 

@@ -77,6 +77,7 @@ internal sealed partial class BucketCopy
         var processedCount = reply.Revision - request.Revision;
         var isComplete = outcomes.Recent.Count == 0 ? processedCount <= request.Changes.Count : processedCount == outcomes.Recent.Count;
         var mark = new MarkReading(outcomes, Stored.Unprocessed, isComplete, provenHeads: []);
+        writer.Begin(Stored.Unprocessed, outcomes, isComplete);
         foreach (var change in Stored.Unprocessed) writer.Take(change, mark);
         return writer;
     }

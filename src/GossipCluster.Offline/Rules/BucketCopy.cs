@@ -179,6 +179,7 @@ internal sealed partial class BucketCopy
             UniqueId = ChangeIds.Of(change, _random()),
             Starts = Stored.Starts.ForNew(change, Read),
             Repeats = replaced is [var first, ..] ? first.FirstOfLine() : null,
+            LostPlace = replaced is [] ? null : replaced[0].LostPlace,
             IsDone = replaced is [{ IsDone: true }, ..],
             IsMerged = replaced is [_, _, ..] or [{ IsMerged: true }],
             AtRestore = State.IsRecovering ? AtRestore.Waiting : AtRestore.None,

@@ -45,6 +45,9 @@ internal sealed record Change(
 
     public RepeatedChange? Repeats { get; init; }
 
+    /// <summary>The place that the first change of its line has lost. After a restore, a copy of the file can get it back.</summary>
+    public Change? LostPlace { get; init; }
+
     /// <summary>True if it replaces several failed changes. <see cref="Repeats"/> names only the first.</summary>
     public bool IsMerged { get; init; }
 
@@ -105,5 +108,8 @@ internal sealed record Change(
     public RepeatedChange FirstOfLine() =>
         Repeats ?? (State == ChangeState.Uncertain ? new RepeatedChange(SharedId()) : new RepeatedChange(SharedId(), Run, Number));
 
-    public Change AsUncertain() => this with { State = ChangeState.Uncertain, Refusal = null };
+    /// <summary>Just what is needed to find it in a mark.</summary>
+    public Change Place() => new(Id, Run, Start, Number, MadeAt, Steps: [], Follows: []) { UniqueId = UniqueId, After = After };
+
+    public Change AsUncertain() => this with { State = ChangeState.Uncertain, Refusal = null, LostPlace = null };
 }

@@ -125,6 +125,19 @@ public sealed class BucketCopyTests
     }
 
     [Fact]
+    public void A_moved_change_is_done_if_a_copy_of_the_file_has_sent_it_to_a_restored_cluster_under_its_old_number()
+    {
+        var change = _copy.Make([Count], Now);
+        var run = new RunOutcome(7, Start: 1, Last: 1, Uncertain: 0, Refused: []) { Head = ~change.UniqueId };
+        Assert.Single(_copy.Receive(_copy.NextRequest(), Reply(last: 1) with { Outcomes = new(0, [run]) }, Now).Moved);
+
+        var restored = new Outcomes(Forgotten: 0, [run with { Head = change.UniqueId }]);
+        _copy.Receive(_copy.NextRequest(), Reply(last: 1) with { Era = 9, Outcomes = restored, Ranges = [] }, Now);
+
+        Assert.Equal("repeated", Assert.Single(_copy.NextRequest().Changes).Refusal?.Error);
+    }
+
+    [Fact]
     public void A_lost_document_is_saved_although_a_creation_of_the_device_takes_its_key()
     {
         _copy.Make([new Step("k", StepKind.Create, """{"n":1}""")], Now);

@@ -54,14 +54,16 @@ public sealed class FailureReportsTests : DeviceTest
         Assert.Empty(Assert.Single(_told).Steps);
     }
 
-    [Fact]
-    public async Task A_resolved_conflict_is_reported_as_repeated()
+    [Theory]
+    [InlineData("theirs")]
+    [InlineData("mine")]
+    public async Task A_resolved_conflict_is_reported_as_repeated(string present)
     {
         await StoreAsync("order", """{"note":"old"}""");
         var shop = await StartSyncedAsync();
         shop.OnConflict<Order>(conflict => conflict.Merged);
         await shop.EditAsync<Order>("order", order => order.Note = "mine", cancel: Cancel);
-        await StoreAsync("order", """{"note":"theirs"}""");
+        await StoreAsync("order", $$"""{"note":"{{present}}"}""");
 
         await shop.SyncAsync(Cancel);
 

@@ -20,6 +20,9 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, DeviceSyn
     /// <summary>False if another refusal would displace one that the device has not stored.</summary>
     public bool HasRoom => _unacknowledgedCount < rules.Sizes.SpansMax;
 
+    /// <summary>True if earlier requests have processed changes whose outcomes the device has not stored.</summary>
+    public bool HasNews => before.Revision > acknowledged;
+
     /// <summary>True if the change has certainly not been processed.</summary>
     public bool IsNew(DeviceChange change) => RunOf(change) is { } run && change.Number > run.Last;
 

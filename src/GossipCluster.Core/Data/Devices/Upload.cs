@@ -39,6 +39,9 @@ internal sealed class Upload(BucketDraft bucket, DeviceRoster roster, SyncDevice
         {
             if (work > WorkMax || !mark.HasRoom) break;
 
+            // Only the device can tell if the first change of such a repeat is among those that it has not seen yet.
+            if (change.Repeats is { Number: 0 } && mark.HasNews) break;
+
             // Whether a change is too large must not depend on the changes that travel with it.
             bucket.Work = 0;
             var refusal = IsDone(change) ? Repeated : change.Refusal ?? await Apply(change);

@@ -21,6 +21,10 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
     /// <summary>True if another process has continued a run of this file.</summary>
     public bool HasFoundFork { get; private set; }
 
+    /// <summary>Prepares for the changes that will be taken.</summary>
+    public void Begin(IEnumerable<Change> changes, Outcomes outcomes, bool isRecentComplete) =>
+        _lines.LookUpLostPlaces(changes.Concat(stored.Outbox.Failed.Values), outcomes, isRecentComplete);
+
     public void Take(Change unprocessed, MarkReading mark)
     {
         var verdict = mark.VerdictOf(unprocessed);

@@ -7,7 +7,7 @@ namespace GossipCluster.Offline.Rules.Marks;
 internal sealed class RepeatLines
 {
     // By the ids of the first changes of lines.
-    private readonly HashSet<ulong> _numberless = [];
+    private readonly Dictionary<ulong, Change> _numberless = [];
     private readonly HashSet<ulong> _applied = [];
     private readonly HashSet<ulong> _doubted = [];
 
@@ -17,23 +17,42 @@ internal sealed class RepeatLines
     {
         // The cluster remembers applied repeats by their ids.
         if (change.Repeats is not null) return;
-        if (verdict is Verdict.Unproven or Verdict.Displaced) _numberless.Add(change.SharedId());
-        if (!KeptChange.IsRefusal(change)) return;
+        if (verdict is Verdict.Unproven or Verdict.Displaced) _numberless[change.SharedId()] = change.Place();
+        if (KeptChange.IsRefusal(change)) Note(change, verdict);
+    }
 
-        if (verdict == Verdict.Applied) _applied.Add(change.SharedId());
-        if (verdict is Verdict.Unproven or Verdict.Forgotten) _doubted.Add(change.SharedId());
+    /// <summary>The node cannot look these up, because their repeats name no number.</summary>
+    public void LookUpLostPlaces(IEnumerable<Change> changes, Outcomes outcomes, bool isRecentComplete)
+    {
+        var places = changes.Select(change => change.LostPlace).OfType<Change>().OrderBy(place => place.Number).ToList();
+        if (places is []) return;
+
+        var mark = new MarkReading(outcomes, places, isRecentComplete, provenHeads: []);
+        foreach (var place in places)
+        {
+            Note(place, mark.IsProcessed(place) && !mark.HasIds(place) ? Verdict.Unproven : mark.VerdictOf(place));
+        }
     }
 
     /// <summary>Returns the same instance if its line is not affected.</summary>
     public Change Correct(Change change)
     {
+        // Only the application repeats an uncertain change, and it knows the risk.
+        if (change.State == ChangeState.Uncertain) return change;
+
         var first = change.Repeats?.Id ?? change.SharedId();
 
         // A repeat must not count as done because another change with that number was applied.
-        if (_numberless.Contains(first)) change = change with { Repeats = new RepeatedChange(first) };
+        if (_numberless.TryGetValue(first, out var place)) change = change with { Repeats = new RepeatedChange(first), LostPlace = place };
         if (_applied.Contains(first) && change.Repeats is not null) change = change with { IsDone = true };
-        if (!_doubted.Contains(first) || KeptChange.IsRefusal(change)) return change;
+        if (!_doubted.Contains(first) || change.IsDone || KeptChange.IsRefusal(change)) return change;
 
         return change.HasFailed ? change.AsUncertain() with { IsParked = false } : change with { Refusal = Refusal.Uncertain };
+    }
+
+    private void Note(Change first, Verdict verdict)
+    {
+        if (verdict == Verdict.Applied) _applied.Add(first.SharedId());
+        if (verdict is Verdict.Unproven or Verdict.Forgotten) _doubted.Add(first.SharedId());
     }
 }

@@ -51,7 +51,7 @@ internal sealed class KeptChanges(IBucketFile file, DeviceRules rules)
         // A damaged change goes together with the next one.
         if (dropped is [] || After(write, dropped[^1]) is not { } last) return;
 
-        write.State = write.State with { LastDropped = new Change(last.Id, last.Run, last.Start, last.Number, last.MadeAt, [], []) };
+        write.State = write.State with { LastDropped = last.Place() };
         foreach (var id in dropped) write.Kept[id] = null;
     }
 }

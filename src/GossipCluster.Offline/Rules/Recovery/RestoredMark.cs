@@ -9,6 +9,7 @@ internal sealed class RestoredMark
 {
     private readonly StoredBucket _stored;
     private readonly long _revision;
+    private readonly Outcomes _outcomes;
     private readonly List<Change> _changes;
     private readonly MarkReading _mark;
 
@@ -17,16 +18,18 @@ internal sealed class RestoredMark
 
     public RestoredMark(StoredBucket stored, SyncReply reply)
     {
-        var outcomes = reply.Outcomes ?? throw new InvalidDataException("The reply has a new era, but no outcomes.");
+        _outcomes = reply.Outcomes ?? throw new InvalidDataException("The reply has a new era, but no outcomes.");
         _stored = stored;
         _revision = reply.Revision;
         _changes = [.. stored.Kept.From(0).Concat(stored.Outbox.Waiting.Values).OrderBy(change => change.Id)];
-        _mark = new MarkReading(outcomes, _changes, isRecentComplete: outcomes.Recent.Count == reply.Revision, stored.State.Heads ?? []);
+        _mark = new MarkReading(_outcomes, _changes, IsRecentComplete, stored.State.Heads ?? []);
         _lastProcessedId = _changes.FindLast(_mark.IsProcessed)?.Id ?? 0;
     }
 
     /// <summary>The kept changes that the mark lacks, or for which it has another outcome.</summary>
     public IEnumerable<Change> Lost => _changes.Where(change => change.State != ChangeState.Waiting && !IsUnchanged(change));
+
+    private bool IsRecentComplete => _outcomes.Recent.Count == _revision;
 
     /// <summary>True if the file still has all its changes that the mark lacks.</summary>
     public bool CanBeHealed()
@@ -49,6 +52,7 @@ internal sealed class RestoredMark
             write.Changes[id] = failed with { IsDone = false };
         }
 
+        outcomes.Begin(_changes, _outcomes, IsRecentComplete);
         var order = new WriteOrder();
         foreach (var change in _changes.Where(change => change.State == ChangeState.Waiting || !IsUnchanged(change)))
         {

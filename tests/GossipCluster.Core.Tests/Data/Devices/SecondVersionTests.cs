@@ -58,10 +58,12 @@ public sealed class SecondVersionTests
     {
         var repeat = Change(1, AddOne("a")) with { Repeats = new RepeatedChange(Id: 5, Run: 0, Number: 0) };
 
-        var reply = Upload(repeat with { Run = 2 }, repeat with { Run = 3 }, repeat with { Run = 4, Repeats = new(11, 1, 1) });
+        var request = RequestWith(repeat with { Run = 2 }, repeat with { Run = 3 }, repeat with { Run = 4, Repeats = new(11, 1, 1) });
+        Assert.Equal(1, _bucket.Sync(request).Revision);
+        var reply = _bucket.Sync(request with { Revision = 1 });
 
         Assert.Equal(["repeated", "repeated"], ErrorsIn(reply));
-        Assert.Equal(0, Upload(repeat with { Run = 5 }).AppliedCount);
+        Assert.Equal(1, _bucket.Sync(RequestWith(repeat with { Run = 5 }) with { Revision = 4 }).RefusedCount);
         Assert.Equal("{'n':1}", _bucket.TextOf("a"));
     }
 

@@ -42,6 +42,9 @@ internal sealed partial class Till
         User = original.User;
         Name = original.Name;
         Copy = original.Copy.SnapshotOn(_file);
+
+        // Version 1 has no ids, so its devices must restart after a snapshot.
+        if (!Copy.Stored.Rules.OffersVersion2) Copy.EndRun();
     }
 
     public string User { get; }
