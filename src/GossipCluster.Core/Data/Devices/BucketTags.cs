@@ -68,12 +68,12 @@ internal sealed class BucketTags(Key bucket, DurableState durable, DeviceSyncRul
         foreach (var index in Indexes) Route(index);
     }
 
-    /// <summary>A selection that contains the present time is a new one in each request. The older half of the built ones goes.</summary>
+    /// <summary>Selections that nobody has any more can pile up within an hour. The half that was used least recently goes.</summary>
     private void MakeRoom()
     {
         if (_byView.Count < rules.Sizes.ViewsMax && Bytes < rules.Sizes.ViewBytesMax) return;
 
-        var oldest = Indexes.OrderBy(index => (!index.IsBuilt, index.UsedAt)).Take(_byView.Count / 2).ToHashSet();
+        var oldest = Indexes.OrderBy(index => index.UsedAt).Take(_byView.Count / 2).ToHashSet();
         Drop(oldest.Contains);
     }
 

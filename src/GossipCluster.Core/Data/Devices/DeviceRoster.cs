@@ -48,6 +48,8 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     public async Sliced Restore(DeviceRecord record, ulong era)
     {
         var key = bucket.Key.HiddenSibling(record.Name.Span);
+        if (key == ForgottenKey && DeviceRecords.IdsForm.TryRead(record.Value.Span, out var forgotten, out _))
+            await Write(key, DeviceRecords.IdsForm, [.. forgotten.Union(ForgottenIds)]);
         if (bucket.Drafts.HasValue(key)) return;
 
         var device = DeviceRecords.DeviceIn(record.Name.Span, DeviceRecords.MarkPrefix);

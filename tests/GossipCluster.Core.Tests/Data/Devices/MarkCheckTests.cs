@@ -96,6 +96,8 @@ public sealed class MarkCheckTests
             [ofOtherUser, _upload with { History = First }, _upload with { History = new(8, 9) }, _upload with { Era = 9 }];
         Assert.All(requests, request => Assert.Equal(DeviceStatus.MarkLost, _new.Sync(request).Status));
 
+        _new.Sync(new SyncDevice(ofOtherUser.Device, [], []) { Version = 2 });
+        _new.Run(new ForgetDevice(ofOtherUser.Device));
         _lost.Run(new ForgetDevice(Till));
         Restore();
         Assert.Equal(DeviceStatus.MarkLost, _new.Sync(_upload).Status);
