@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Atomic;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
@@ -16,7 +15,7 @@ namespace GossipCluster.Simulation.Tests.Devices.Fleets;
 internal sealed class FleetOnShards(Random random) : IDecidingClients, IFleetStore
 {
     private readonly FleetPlan _plan = FleetPlan.Of(random, FleetMutant.None);
-    private readonly int _replyCount = random.OneIn(20) ? 60 : 14;
+    private readonly int _replyCount = random.OneIn(20) ? 60 : 16;
     private Fleet? _fleet;
     private int _stepCount;
 
@@ -38,6 +37,9 @@ internal sealed class FleetOnShards(Random random) : IDecidingClients, IFleetSto
         _fleet ??= Begin();
         _stepCount++;
         _fleet.Step();
+
+        // Faults leave few replies, so chance alone would seldom lose a cluster that has sales.
+        if (_fleet.Cluster.Number == 0 && _fleet.ReplyCount >= _replyCount / 2) _fleet.Cluster.Replace();
     }
 
     public void CheckHistory(Simulation world) => _fleet!.CheckEnd();
@@ -69,20 +71,21 @@ internal sealed class FleetOnShards(Random random) : IDecidingClients, IFleetSto
         Declare(Grant.Index);
     }
 
-    /// <summary>Without a first decision, many runs would end before the cluster has its voters.</summary>
+    /// <summary>The first sales come before the faults. Otherwise many runs would end before the cluster has its voters.</summary>
     private Fleet Begin()
     {
         Declare(Grant.Index);
-        var hasDecided = false;
-        for (var attempt = 0; attempt < 10 && !hasDecided; attempt++)
+        var fleet = new Fleet(this, random, _plan);
+        for (var attempt = 0; attempt < 10 && fleet.ReplyCount < 5; attempt++)
         {
             foreach (var node in World.Nodes) node.Start();
-            Send(Key.OfAtomicBucket(IFleetStore.Type, "0"), new ListDevices(Previous: null, 1), (isDecided, _) => hasDecided |= isDecided);
-            World.AdvanceUntil(() => hasDecided, TimeSpan.FromMilliseconds(300));
+            var before = fleet.ReplyCount;
+            fleet.Step();
+            World.AdvanceUntil(() => fleet.ReplyCount > before, TimeSpan.FromMilliseconds(300));
         }
 
         foreach (var node in World.Nodes) node.Backup ??= node.Disk.Copy();
-        return new Fleet(this, random, _plan);
+        return fleet;
     }
 
     private void Declare(params string[] indexes)
