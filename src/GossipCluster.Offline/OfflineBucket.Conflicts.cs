@@ -58,9 +58,13 @@ public sealed partial class OfflineBucket
 
         T Edit(T present)
         {
-            result = resolve(new Conflict<T>(conflict.Key, Read(conflict.Start), Read(conflict.Mine), present, Read(conflict.Merged)));
+            var merged = Read(conflict.Merge(EditsBetween));
+            result = resolve(new Conflict<T>(conflict.Key, Read(conflict.Start), Read(conflict.Mine), present, merged));
             return result ?? present;
         }
+
+        Step[] EditsBetween(JsonObject before, JsonObject after) =>
+            TypedWrite.Edit<T>(Name, conflict.Key, initial: null, _ => Read(after), EditMode.Merge, _json).FitTo(before);
 
         T Read(JsonObject version) => Parse<T>(conflict.Key, version.ToJsonString());
     }

@@ -4,7 +4,7 @@ namespace GossipCluster.Offline.Rules;
 
 /// <summary>The failed changes that the web application has yet to learn of. They stay if the changes are dismissed.</summary>
 /// <remarks>They travel in requests of their own, so that a report which never passes holds up no change.</remarks>
-internal sealed class FailureReports
+internal sealed class FailureReports(Outbox outbox)
 {
     private const int RequestReportsMax = 100;
     private const int CountMax = 100_000;
@@ -16,7 +16,11 @@ internal sealed class FailureReports
     // The next request starts behind this place, so that each report gets its turn.
     private long _lastSent;
 
-    public int Count => _reports.Count;
+    // Another instance of the web application may want them later.
+    private bool _areUnwanted;
+
+    /// <summary>The reports that can be sent now.</summary>
+    public int Count => _areUnwanted ? 0 : _reports.Count;
 
     public void Store(long id, FailureReport? report)
     {
@@ -27,7 +31,7 @@ internal sealed class FailureReports
 
     public void Add(Change failed, BucketWrite write)
     {
-        if (!write.State.SendsReports || Count >= CountMax) return;
+        if (!write.State.SendsReports || _reports.Count >= CountMax) return;
 
         var refusal = failed.Refusal ?? Refusal.Uncertain;
         Step[] steps = [.. failed.Steps.Where(step => !step.OnlyDefaults)];
@@ -66,8 +70,11 @@ internal sealed class FailureReports
         }
 
         _budget.Passed(request.Failed);
-        write.State = write.State with { SendsReports = reply.TakesReports };
-        var finished = reply.TakesReports ? request.Failed.Select(report => report.Place) : _reports.Keys;
-        foreach (var id in finished) write.Reports[id] = null;
+        _areUnwanted = !reply.TakesReports;
+        foreach (var report in request.Failed) write.Reports[report.Place] = null;
+        if (_areUnwanted || write.State.SendsReports) return;
+
+        write.State = write.State with { SendsReports = true };
+        foreach (var failed in outbox.Failed.Values) Add(failed, write);
     }
 }

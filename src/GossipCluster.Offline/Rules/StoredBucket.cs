@@ -16,6 +16,7 @@ internal sealed class StoredBucket
         Kept = new KeptChanges(file, rules);
         Saved = new SavedVersions(file);
         Starts = new StartDocuments(Outbox);
+        Reports = new FailureReports(Outbox);
         Remember(file.Load());
     }
 
@@ -27,7 +28,7 @@ internal sealed class StoredBucket
 
     public Outbox Outbox { get; } = new();
 
-    public FailureReports Reports { get; } = new();
+    public FailureReports Reports { get; }
 
     public KeptChanges Kept { get; }
 

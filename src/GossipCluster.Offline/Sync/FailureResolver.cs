@@ -46,9 +46,7 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
             made.Add(copy.Use(rules => rules.RepeatParked(id, clock.GetUtcNow())));
         }
 
-        var groups = _handlers.IsEmpty ? [] : copy.Use(rules => new ConflictSearch(rules.Stored, HasHandler).Groups());
-        var ready = groups.Where(group => !group.MayGrow && !_declined.IsSupersetOf(IdsOf(group)));
-        foreach (var group in ready.TakeWhile(_ => !cancel.IsCancellationRequested)) made.Add(TryResolve(group));
+        var groups = _handlers.IsEmpty ? [] : ResolveAll(made, cancel);
 
         List<long> due = cancel.IsCancellationRequested ? [] : [.. _untold.Except(groups.Where(group => group.MayGrow).SelectMany(IdsOf))];
         _untold.ExceptWith(due);
@@ -56,7 +54,20 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
         return new Received([.. made.SelectMany(change => change?.ChangedKeys() ?? []).Distinct(StringComparer.Ordinal)], failed);
     }
 
-    private static IEnumerable<long> IdsOf(ConflictGroup group) => group.Changes.Select(change => change.Id);
+    private static IEnumerable<long> IdsOf(ConflictGroup group) => group.Changes.Concat(group.Rest).Select(change => change.Id);
+
+    /// <summary>Returns the groups that it has found last.</summary>
+    private List<ConflictGroup> ResolveAll(List<Change?> made, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var groups = copy.Use(rules => new ConflictSearch(rules.Stored, HasHandler).Groups());
+            var ready = groups.FindAll(group => !group.MayGrow && !_declined.IsSupersetOf(IdsOf(group)));
+            foreach (var group in ready.TakeWhile(_ => !cancel.IsCancellationRequested)) made.Add(TryResolve(group));
+
+            if (!copy.Use(_ => ready.Exists(group => group.Rest.Count > 0 && !group.IsStillFailed))) return groups;
+        }
+    }
 
     private Change? TryResolve(ConflictGroup group)
     {
@@ -71,7 +82,7 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
             if (isCurrent) break;
         }
 
-        _declined.UnionWith(IdsOf(group));
+        if (copy.Use(_ => group.IsStillFailed)) _declined.UnionWith(IdsOf(group));
         return null;
     }
 

@@ -19,6 +19,9 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
 
     public bool HasInitial { get; init; }
 
+    /// <summary>Like <see cref="FitTo"/>, without the guards for a handler of conflicts. They would fail in a new document.</summary>
+    private Func<JsonObject?, Step[]>? FitToAny { get; init; }
+
     /// <inheritdoc cref="Step.Class"/>
     public static string ClassOf<T>() => typeof(T).ToString();
 
@@ -38,15 +41,19 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     {
         KeyPrefixAttribute.RequireFor(typeof(T), key);
         var typed = DocumentChange<T>.Of(change, json);
-        var write = new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { HasInitial = initial is not null };
+        var write = new TypedWrite(key, shown => Fit(shown, guardsValues), new DocumentClass(typeof(T), json))
+        {
+            HasInitial = initial is not null,
+            FitToAny = shown => Fit(shown, isGuarded: false),
+        };
         return [new TypedWrite(key, RepairOf), write];
 
-        Step[] Fit(JsonObject? shown)
+        Step[] Fit(JsonObject? shown, bool isGuarded)
         {
             var steps = Parse(typed.FitTo(shown ?? initial).Steps, initial);
             if (typed.HasGuards) return StepsOf(steps, shown);
 
-            var fitted = StepsOf(guardsValues ? ValueGuards.AddTo(steps, shown, _ => true) : steps, shown);
+            var fitted = StepsOf(isGuarded ? ValueGuards.AddTo(steps, shown, _ => true) : steps, shown);
             fitted[^1] = fitted[^1] with { Class = ClassOf<T>() };
             return fitted;
         }
@@ -70,9 +77,14 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
         ArgumentNullException.ThrowIfNull(edit);
         KeyPrefixAttribute.Require(key, initial);
         edit = KeyPrefixAttribute.Guard(key, edit);
-        return new TypedWrite(key, Fit, new DocumentClass(typeof(T), json)) { CallsBack = true, HasInitial = initial is not null };
+        return new TypedWrite(key, shown => Fit(shown, guardsValues), new DocumentClass(typeof(T), json))
+        {
+            CallsBack = true,
+            HasInitial = initial is not null,
+            FitToAny = shown => Fit(shown, isGuarded: false),
+        };
 
-        Step[] Fit(JsonObject? shown)
+        Step[] Fit(JsonObject? shown, bool isGuarded)
         {
             if (shown is null && initial is null)
                 throw new Refusal(Problem.NotFound, $"The document '{key}' cannot be changed. It does not exist.").ToException();
@@ -88,7 +100,7 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
 
             var basic = Parse(difference.ForDevice(mode, StepForm.Older), creation);
             var assigned = AssignedBy(steps);
-            if (guardsValues && mode != EditMode.LaterWins)
+            if (isGuarded && mode != EditMode.LaterWins)
             {
                 var checks = difference.Plan(EditRoute.Device, StepForm.Current).Checks;
                 var replaced = checks.Select(check => check.Place.Pointer).ToHashSet(StringComparer.Ordinal);
@@ -97,12 +109,14 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
             }
 
             var fitted = forms.StepsOf(steps, basic, mode);
-            fitted[^1] = fitted[^1] with { Assigned = assigned is [] ? null : assigned, Class = ClassOf<T>() };
+            var handled = mode == EditMode.IfUnchanged ? null : ClassOf<T>();
+            fitted[^1] = fitted[^1] with { Assigned = assigned is [] ? null : assigned, Class = handled };
             return fitted;
         }
     }
 
-    public TypedWrite Recreating() => this with { FitTo = shown => [.. FitTo(shown).Select(step => step with { Recreates = true })] };
+    public TypedWrite Recreating() =>
+        this with { FitTo = shown => [.. (FitToAny ?? FitTo)(shown).Select(step => step with { Recreates = true })] };
 
     /// <summary>Outside elements, a difference guards a scalar if the object around it was assigned.</summary>
     private static string[] AssignedBy(IReadOnlyList<EditStep> steps)

@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
 using GossipCluster.Extensions;
+using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
+using GossipCluster.Tests;
 
 namespace GossipCluster.Offline.Tests.Rules;
 
@@ -29,6 +32,21 @@ public sealed class FailureReportsTests : DeviceTest
         await StartSyncedAsync();
 
         Assert.Contains("lost work", Assert.Single(_told).Operations, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Reports_outlast_an_instance_without_a_handler_and_include_earlier_failures()
+    {
+        var copy = new BucketCopy(new MemoryBucketFile(), "till", () => 1);
+        copy.Make([Step.Create("order", [])], DateTimeOffset.UnixEpoch);
+        var refused = new Outcomes(0, [new RunOutcome(1, 1, 1, 0, [new RefusedSpan(1, 1, Refusal.Withdrawn)])]);
+
+        foreach (var takesReports in new[] { false, true, false, true })
+        {
+            var reply = new SyncReply(1, 1, 0, refused, []) { Version = 2, TakesReports = takesReports };
+            copy.Receive(copy.NextRequest(), reply, DateTimeOffset.UnixEpoch);
+            Assert.Equal(takesReports ? 1 : null, copy.NextReports()?.Failed.Count);
+        }
     }
 
     [Fact]

@@ -4,9 +4,6 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Conflicts;
 
-/// <summary>A document that refused changes no longer fit. <see cref="Conflict{T}"/> explains its versions.</summary>
-internal sealed record DocumentConflict(string Key, string Class, JsonObject Start, JsonObject Mine, JsonObject Present, JsonObject Merged);
-
 /// <summary>Refused changes that one new change replaces.</summary>
 /// <param name="stored">The bucket.</param>
 /// <param name="changes">The changes, in order.</param>
@@ -18,6 +15,9 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
     /// <summary>True while a change that would belong to it still waits for its outcome.</summary>
     public bool MayGrow { get; init; }
 
+    /// <summary>The later changes of the same conflict, which would make the new change too large.</summary>
+    public IReadOnlyList<Change> Rest { get; init; } = [];
+
     public bool IsStillFailed => changes.All(change => stored.Outbox.Failed.ContainsKey(change.Id));
 
     private IEnumerable<Step> Steps => changes.SelectMany(change => change.Steps);
@@ -26,9 +26,10 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
     public List<DocumentConflict>? Conflicts()
     {
         List<DocumentConflict> conflicts = [];
-        foreach (var steps in Steps.GroupBy(step => step.Key, StringComparer.Ordinal).Where(steps => !Fit(steps)))
+        foreach (var steps in Steps.GroupBy(step => step.Key, StringComparer.Ordinal))
         {
-            if (ConflictOf(steps.Key, [.. steps]) is not { } conflict) return null;
+            if (Fit(steps) && !IsOvertaken(steps.Key)) continue;
+            if (TakesGoneElement(steps.Key) || ConflictOf(steps.Key, [.. steps]) is not { } conflict) return null;
             conflicts.Add(conflict);
         }
 
@@ -39,20 +40,17 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
     public IEnumerable<Step> StepsBeside(List<DocumentConflict> conflicts) =>
         Steps.Where(step => step.Kind == StepKind.Number || !conflicts.Exists(conflict => conflict.Key == step.Key));
 
-    /// <summary>Runs all writes that still have a place. One missing element does not cost the rest of its edit.</summary>
-    private static JsonObject Merge(JsonObject document, IEnumerable<Step> steps)
+    private static IEnumerable<string> AssignedBy(Step step) => step.Kind switch
     {
-        var draft = new DocumentDraft(document);
-        foreach (var step in steps)
-        {
-            if (draft.Apply(step, checksGuards: false) is null || step.Kind != StepKind.Edit) continue;
+        StepKind.Edit => PartsOf(step).Where(part => part.Kind is EditKind.Set or EditKind.Remove).Select(part => part.Pointer),
+        StepKind.Put => [string.Empty],
+        _ => [],
+    };
 
-            var parts = new ParsedEdit(step).Steps.Where(part => !part.IsGuard).OrderBy(part => part.Kind != EditKind.Default);
-            foreach (var part in parts) draft.Apply(Step.Edit(step.Key, EditStep.JsonOf([part])), checksGuards: false);
-        }
+    private static IReadOnlyList<EditStep> PartsOf(Step step) => step.Kind == StepKind.Edit ? new ParsedEdit(step).Steps : [];
 
-        return draft.Document!;
-    }
+    private static bool RemovesElement(EditStep part) =>
+        part.Kind == EditKind.Remove && ElementMatch.IsToken(part.Pointer.AsSpan(part.Pointer.LastIndexOf('/') + 1));
 
     private static JsonObject Copy(JsonNode document) => document.DeepClone().AsObject();
 
@@ -63,6 +61,40 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         draft.Undo();
         return fit;
     }
+
+    /// <summary>The results of handlers have later ids, but stand for earlier changes.</summary>
+    private IEnumerable<Change> AppliedAfter(Change change, string key) =>
+        applied.Value[key].Where(later => later.Id > change.Id && later.Attempts == 0);
+
+    private List<string> OverwrittenAfter(Change change, string key) =>
+        [.. AppliedAfter(change, key).SelectMany(later => later.StepsOn(key)).Where(step => !step.IsRepair).SelectMany(AssignedBy)];
+
+    private bool IsOvertaken(string key) =>
+        changes.Any(change => change.StepsOn(key).Any(step => new RefusedWrite(step, OverwrittenAfter(change, key)).IsOvertaken));
+
+    /// <summary>Only one device takes an element. What a change has counted or stored for that must not take effect without it.</summary>
+    private bool TakesGoneElement(string key)
+    {
+        var document = stored.ViewOf(key)?.DeepClone().AsObject();
+        foreach (var change in changes)
+        {
+            var parts = change.StepsOn(key).SelectMany(PartsOf).ToList();
+            var doesMore = change.Keys().Skip(1).Any() || parts.Exists(part => part.Kind == EditKind.Increment);
+            if (doesMore && parts.Exists(part => RemovesElement(part) && !Slot.TryFind(document, part.Pointer, out _))) return true;
+
+            document = StartDocuments.Replay(document, change.StepsOn(key));
+        }
+
+        return false;
+    }
+
+    private IEnumerable<RefusedWrite> WritesOf(Change change, string key) =>
+        from entry in change.StepsOn(key).Index()
+        where !entry.Item.OnlyDefaults && entry.Item.Kind != StepKind.Number
+        let before = entry.Item.Kind == StepKind.Put
+            ? StartDocuments.Replay(stored.Starts.Of(stored.Outbox.Failed[change.Id], key), change.StepsOn(key).Take(entry.Index))
+            : null
+        select new RefusedWrite(entry.Item, OverwrittenAfter(change, key), before);
 
     private DocumentConflict? ConflictOf(string key, List<Step> steps)
     {
@@ -75,12 +107,12 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         if ((stored.Starts.Of(first, key) ?? initial) is not { } before) return null;
 
         // Later changes of the device that were applied belong to all versions, or choosing one would undo them.
-        var later = applied.Value[key].Where(change => change.Id > first.Id).ToList();
+        var later = AppliedAfter(first, key).ToList();
         var own = later.Concat(changes).OrderBy(change => change.Id);
         var start = StartDocuments.Replay(Copy(before), later.SelectMany(change => change.StepsOn(key)));
         var mine = StartDocuments.Replay(Copy(before), own.SelectMany(change => change.StepsOn(key)));
         if (start is null || mine is null) return null;
 
-        return new DocumentConflict(key, name, start, mine, Copy(present), Merge(Copy(present), writes));
+        return new DocumentConflict(key, name, start, mine, Copy(present), [.. changes.SelectMany(change => WritesOf(change, key))]);
     }
 }

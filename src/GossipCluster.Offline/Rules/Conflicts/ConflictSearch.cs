@@ -6,6 +6,10 @@ namespace GossipCluster.Offline.Rules.Conflicts;
 /// <summary>Finds the refused changes that handlers of some classes can resolve (docs/design.md#0097).</summary>
 internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> hasHandler)
 {
+    // The new change also has the results of the handlers, their guards and its identities.
+    private const int GroupStepsMax = 400;
+    private const int GroupBytesMax = SyncRequest.BytesMax / 3;
+
     private readonly DocumentIdentities _identities = new(stored);
 
     /// <summary>Changes are in one group if they write the same document of such a class, or if one builds on the other.</summary>
@@ -16,7 +20,9 @@ internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> has
         foreach (var change in stored.Outbox.Failed.Values.Where(IsConflict))
         {
             var bases = change.Follows.Where(stored.Outbox.Failed.ContainsKey).ToList();
-            if (!bases.TrueForAll(groups.ContainsKey) || (bases is [] && change.Refusal!.Error == Refusal.FollowsRefused.Error)) continue;
+            var hasRepeatedBase = change.Follows.Any(id => id > change.Id);
+            var lacksBase = bases is [] && !hasRepeatedBase && change.Refusal!.Error == Refusal.FollowsRefused.Error;
+            if (lacksBase || !bases.TrueForAll(groups.ContainsKey)) continue;
 
             var related = bases.Concat(HandledKeysOf(change).Where(lastByKey.ContainsKey).Select(key => lastByKey[key]));
             Join(change, [.. related.Select(id => groups[id]).Distinct()], groups);
@@ -33,8 +39,24 @@ internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> has
                let keys = changes.SelectMany(HandledKeysOf).ToList()
                where keys.Count > 0
                let mayGrow = keys.Exists(stored.Outbox.Views.ContainsKey) || changes.Exists(change => followed.Contains(change.Id))
-               select new ConflictGroup(stored, [.. changes.OrderBy(change => change.Id)], applied) { MayGrow = mayGrow },
+               let ordered = changes.OrderBy(change => change.Id).ToList()
+               let count = FittingCountOf(ordered)
+               select new ConflictGroup(stored, ordered[..count], applied) { MayGrow = mayGrow, Rest = ordered[count..] },
         ];
+    }
+
+    private static int FittingCountOf(List<Change> changes)
+    {
+        var steps = 0;
+        var bytes = 0;
+        foreach (var (place, change) in changes.Index())
+        {
+            steps += change.Steps.Count;
+            bytes += RequestJson.Write(change.Steps).Length;
+            if (place > 0 && (steps > GroupStepsMax || bytes > GroupBytesMax)) return place;
+        }
+
+        return changes.Count;
     }
 
     private static void Join(Change change, List<List<Change>> related, Dictionary<long, List<Change>> groups)
@@ -60,7 +82,7 @@ internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> has
         if (error == Refusal.FollowsRefused.Error) return change.Keys().All(key => !stored.Exists(key) || MayBeSame(change, key));
         if (!change.Keys().All(key => MayBeSame(change, key))) return false;
 
-        var hasReturnedToSelection = error == Problem.NotFound && change is { Attempts: 0, Identities: not null };
+        var hasReturnedToSelection = error == Problem.NotFound && change.Identities is not null;
         return hasReturnedToSelection || error is Problem.GuardFailed or Problem.DocumentMismatch;
     }
 

@@ -70,6 +70,80 @@ public sealed class ConflictTests : JobTest
     }
 
     [Fact]
+    public async Task A_merged_put_keeps_the_changes_and_sums_of_both_sides()
+    {
+        await BeginAsync();
+        Bob.OnConflict<Job>(conflict => conflict.Merged);
+        await EditAsync(Ann, job => job.Hours += 2, job => job.Lines[0].Done = true);
+        await Bob.PutAsync("job", new Job { Stock = 3, Hours = 1 }, Cancel);
+
+        var result = await SyncAsync();
+
+        Assert.Equal((3, 3m, "1x 2"), (result.Stock, result.Hours, result.Checklist()));
+    }
+
+    [Theory]
+    [InlineData(8)]
+    [InlineData(10)]
+    public async Task A_resolved_edit_does_not_undo_a_later_one_that_was_applied(int last)
+    {
+        await BeginAsync();
+        Bob.OnConflict<Job>(conflict => conflict.Merged);
+        await EditAsync(Ann, job => job.Stock = 9);
+        await EditAsync(Bob, job => job.Stock = 9, job => job.Stock = last);
+
+        Assert.Equal((last, 0), ((await SyncAsync()).Stock, Bob.Status.FailedCount));
+    }
+
+    [Theory]
+    [InlineData(EditMode.IfUnchanged)]
+    [InlineData(EditMode.Merge)]
+    public async Task Work_that_only_one_device_may_do_counts_once_with_a_handler_too(EditMode mode)
+    {
+        await BeginAsync();
+        Bob.OnConflict<Job>(conflict => conflict.Merged);
+        Action<Job> take = mode == EditMode.IfUnchanged ? job => job.Stock = 0 : job => job.Lines.RemoveAt(0);
+        foreach (var laptop in new[] { Ann, Bob })
+        {
+            await laptop.Transaction()
+                .Edit("job", take, mode)
+                .UpdateOrCreate("totals", new Totals(0), change => change.Increment(totals => totals.Count))
+                .CommitAsync(Cancel);
+        }
+
+        await SyncAsync();
+
+        Assert.Equal((1, 1), (CountIn(Bob), Bob.Status.FailedCount));
+    }
+
+    [Fact]
+    public async Task A_series_that_is_too_large_for_one_change_is_resolved_in_parts()
+    {
+        await BeginAsync();
+        var told = 0;
+        Bob.ChangeFailed += (_, _) => told++;
+        Bob.OnConflict<Job>(AddUp);
+        await EditAsync(Ann, job => job.Stock = 100);
+        var order = new Order { Note = new string('x', 150_000) };
+        for (var i = 0; i < 8; i++) await Bob.Transaction().Edit<Job>("job", job => job.Stock--).Create($"o{i}", order).CommitAsync(Cancel);
+
+        var result = await SyncAsync();
+
+        Assert.Equal((92, 8, 0, 0), (result.Stock, Bob.Keys("o").Count, Bob.Status.FailedCount, told));
+    }
+
+    [Fact]
+    public async Task A_deleted_total_is_created_again_with_a_handler_too()
+    {
+        await BeginAsync(stored: """{"stock":5}""");
+        Bob.OnConflict<Job>(conflict => conflict.Merged);
+        await Ann.DeleteAsync("job", Cancel);
+        await Bob.Transaction().EditOrCreate("job", new Job(), job => job.Stock = 3).RecreateIfDeleted("job").CommitAsync(Cancel);
+
+        Assert.Equal((3, 0), ((await SyncAsync()).Stock, Bob.Status.FailedCount));
+    }
+
+    [Fact]
     public async Task First_edits_of_a_missing_document_start_from_its_initial_value()
     {
         await BeginAsync();
