@@ -12,7 +12,16 @@ internal sealed class DocumentExcerpts(IEnumerable<IndexedMember> members) : Exc
 
     private readonly Wanted[] _top = Wanted.At(depth: 0, members);
 
-    public override async Sliced<Excerpt> Read(ItemTree tree, ReplicaTable table, long now, Slicer slicer)
+    private ExcerptItems Items => field ??= new ExcerptItems(Array.ConvertAll(_top, member => member.Field));
+
+    public override bool AreSame(ItemTree one, ItemTree other) => Items.AreSame(one, other);
+
+    public override Sliced<Excerpt> Read(ItemTree tree, ReplicaTable table, long now, Slicer slicer) =>
+        Items.TryRead(tree, table) is { } small
+            ? new Excerpt(small.Json, Lifespan.Never, HasIncrements: false)
+            : ReadPlaces(tree, table, now, slicer);
+
+    private async Sliced<Excerpt> ReadPlaces(ItemTree tree, ReplicaTable table, long now, Slicer slicer)
     {
         var found = new Found();
         var notes = KeyNotes.Of(tree, table, now);

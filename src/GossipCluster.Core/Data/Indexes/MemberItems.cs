@@ -24,6 +24,9 @@ internal readonly record struct Excerpt(ReadOnlyMemory<byte> Json, long ValidUnt
 internal abstract class ExcerptReader
 {
     public abstract Sliced<Excerpt> Read(ItemTree tree, ReplicaTable table, long now, Slicer slicer);
+
+    /// <summary>True if the members have the same values and versions in both keys at all times. If false, they still may.</summary>
+    public abstract bool AreSame(ItemTree one, ItemTree other);
 }
 
 /// <summary>Finds in the items of a key the values that one member can get by a merge with another replica.</summary>

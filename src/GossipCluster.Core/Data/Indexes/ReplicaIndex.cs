@@ -95,6 +95,8 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
     public void Update(Key key, ItemTree before, ItemTree after)
     {
         _finder ??= new TupleFinder(Shape, table, rules);
+        if (_finder.AreSame(before, after)) return;
+
         var old = _finder.TextsOf(before);
         var current = _finder.TextsOf(after);
         if (!old.IsSameAs(current)) Replace(key, _finder.TuplesOf(key, old), _finder.TuplesOf(key, current));

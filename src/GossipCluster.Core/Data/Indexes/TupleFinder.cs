@@ -14,6 +14,15 @@ internal sealed class TupleFinder(IndexShape shape, ReplicaTable table, IndexRul
     /// <summary>A damaged item has no entry until an audit repairs it. It must not stop the commit of its replica.</summary>
     public static bool IsDamage(Exception error) => error is JsonException or InvalidOperationException;
 
+    /// <summary>True if a change certainly leaves the tuples as they are. Most edits do.</summary>
+    public bool AreSame(ItemTree before, ItemTree after)
+    {
+        if (!MayExist(before) || !MayExist(after) || ItemLayout.Of(after.Type) is not IHasMembers type) return false;
+
+        _excerpts ??= type.ReaderOf(shape.Members);
+        return _excerpts.AreSame(before, after);
+    }
+
     public KeyTexts TextsOf(ItemTree tree)
     {
         var texts = new KeyTexts { MayExist = MayExist(tree) };
@@ -56,18 +65,31 @@ internal sealed class TupleFinder(IndexShape shape, ReplicaTable table, IndexRul
         return items.MoveNext() && (ItemPath.IsOfValue(items.Current.Path) || tree.AnyAt([tree.RootByte, ItemPath.Alias]));
     }
 
+    private static void SortDistinct(List<byte[]> tuples)
+    {
+        tuples.Sort(static (one, other) => one.AsSpan().SequenceCompareTo(other));
+        var count = 0;
+        for (var i = 0; i < tuples.Count; i++)
+        {
+            if (count == 0 || !tuples[i].AsSpan().SequenceEqual(tuples[count - 1])) tuples[count++] = tuples[i];
+        }
+
+        tuples.RemoveRange(count, tuples.Count - count);
+    }
+
     private KeyTuples OfMembers(Key key, KeyTexts texts, bool isCertain)
     {
         var tooMany = new KeyTuples([IndexShape.TupleOfLongArrays], NeedsRead: true);
         if (texts.Versions.Count > MemberItems.ValuesMax) return tooMany;
 
-        var all = new SortedSet<byte[]>(IndexPosition.Ascending);
+        List<byte[]> all = new(2);
         foreach (var json in texts.Shown.Where(json => !json.IsEmpty))
         {
             if (shape.TuplesIn(key.NameBytes, json, out var isCut) is not { } tuples) return tooMany;
 
             isCertain &= !isCut;
-            foreach (var tuple in tuples) all.Add(tuple);
+            all.AddRange(tuples);
+            SortDistinct(all);
         }
 
         var versions = MemberItems.StoredValuesIn(texts.Versions);
@@ -78,7 +100,8 @@ internal sealed class TupleFinder(IndexShape shape, ReplicaTable table, IndexRul
             if (value[0] >= IndexValue.Null) all.Add(shape.Parts[0].FieldOf(value));
         }
 
-        return all.Count > MemberItems.ValuesMax ? tooMany : new KeyTuples([.. all], NeedsRead: all.Count > (isCertain ? 1 : 0));
+        SortDistinct(all);
+        return all.Count > MemberItems.ValuesMax ? tooMany : new KeyTuples(all, NeedsRead: all.Count > (isCertain ? 1 : 0));
     }
 
     private void AddShown(IHasMembers type, ItemTree tree, KeyTexts texts)

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 
@@ -304,7 +305,9 @@ internal readonly struct ItemTree
             _match = match;
             while (root is Branch branch) root = branch.Children[branch.FirstFor(path)];
             _leaf = (byte[]?)root;
-            if (_leaf is not null && path.Length >= 2) _next = OffsetOfNode(_leaf, path[0], path[1]);
+            if (_leaf is null || path.Length < 2) return;
+
+            _next = path.Length < sizeof(uint) ? OffsetOfNode(_leaf, path[0], path[1]) : OffsetOfStart(_leaf, path);
         }
 
         public readonly Enumerator GetEnumerator() => this;
@@ -341,6 +344,21 @@ internal readonly struct ItemTree
             {
                 var start = offset;
                 if (ItemView.Skip(leaf, ref offset) is not [var first, var second, ..] || first != root || second >= node) return start;
+            }
+
+            return leaf.Length;
+        }
+
+        /// <summary>The same with four bytes, which include the length of a field's name.</summary>
+        private static int OffsetOfStart(byte[] leaf, ReadOnlySpan<byte> wanted)
+        {
+            var least = BinaryPrimitives.ReadUInt32BigEndian(wanted);
+            for (var offset = 0; offset < leaf.Length;)
+            {
+                var start = offset;
+                var path = ItemView.Skip(leaf, ref offset);
+                var isLess = BinaryPrimitives.TryReadUInt32BigEndian(path, out var own) ? own < least : path.SequenceCompareTo(wanted) < 0;
+                if (!isLess) return start;
             }
 
             return leaf.Length;
