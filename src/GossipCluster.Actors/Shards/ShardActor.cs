@@ -241,7 +241,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         }
 
         _outbox.Joins.Durable = default;
-        _memory.Report();
+        _memory.NoteDurable();
     }
 
     private void NotDurable(StorageProtocol.NotDurable lost)

@@ -15,6 +15,9 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
     private static readonly TimeSpan CollectInterval = TimeSpan.FromSeconds(10);
 
+    // A report visits all replicas, which is too slow for each write of the disk.
+    private static readonly TimeSpan AmpleInterval = TimeSpan.FromMilliseconds(10);
+
     private (long Keys, long Queued) _reported;
     private (long Evicted, long Expired) _reclaimed;
     private MemoryUse _use = MemoryUse.Unlimited;
@@ -23,6 +26,7 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
     private TimeSpan _warnsOfEvictionAt;
     private TimeSpan _warnsOfFullAt;
     private TimeSpan _collectsAt;
+    private TimeSpan _reportsAt;
 
     public void Report()
     {
@@ -39,11 +43,18 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
             _use = heap.Use;
         }
 
+        _reportsAt = _use.UsedBytes < _use.LimitBytes / 4 ? shard.Now + AmpleInterval : TimeSpan.Zero;
         shard.SeeMemory(_use);
         var reclaiming = shard.Parts.Reclaiming;
         reclaiming.Evict(excess);
         ReclaimedKeys.OfProcess.Add(reclaiming.Evicted - _reclaimed.Evicted, reclaiming.Expired - _reclaimed.Expired);
         _reclaimed = (reclaiming.Evicted, reclaiming.Expired);
+    }
+
+    /// <summary>Batches have become durable. While most memory is free, only some of them are reported at once.</summary>
+    public void NoteDurable()
+    {
+        if (shard.Now >= _reportsAt) Report();
     }
 
     /// <summary>Other nodes have sent so many bytes.</summary>

@@ -20,7 +20,9 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     private BitArray? _vacated;
     private int _vacatedCount;
     private int _packedBytes;
-    private int _looseAfterPacking;
+
+    // The loose keys that are too large for a page, or have not fitted into this one.
+    private int _unpackableCount;
 
     public KeyBucket()
         : this(default, KeyPage.Empty, ends: null, new Dictionary<Key, ItemTree>(Key.Comparer.Instance))
@@ -45,8 +47,8 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>True once a reader relies on this bucket not to change. A write then goes to a <see cref="Copy"/>.</summary>
     public bool IsFrozen { get; set; }
 
-    /// <summary>About how many keys were added, changed or deleted since the page was made.</summary>
-    public int ChangedCount => Math.Max(_loose.Count - _looseAfterPacking, _vacatedCount);
+    /// <summary>About how many small keys were added, changed or deleted since the page was made.</summary>
+    public int ChangedCount => Math.Max(_loose.Count - _unpackableCount, _vacatedCount);
 
     /// <summary>True if so many keys have changed that a new page is worth its cost.</summary>
     public bool ShouldPack => ChangedCount >= Math.Max(ChangesMin, Count / ChangedPart);
@@ -107,6 +109,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
             kept = tree;
         }
 
+        _unpackableCount += (IsLarge(tree) ? 1 : 0) - (IsLarge(before) ? 1 : 0);
         LooseBytes += KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, before);
         return before.IsEmpty ? Vacate(key, expiring) : PackedLeaf.ItemBytesOf(before);
     }
@@ -169,8 +172,10 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
-    private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) =>
-        entry.Value.Root is byte[] { Length: <= ItemTree.LeafBytesMax } && !PackedLeaf.Is(entry.Value);
+    private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) => !IsLarge(entry.Value);
+
+    private static bool IsLarge(ItemTree kept) =>
+        kept.Root is not (null or byte[] { Length: <= ItemTree.LeafBytesMax }) || PackedLeaf.Is(kept);
 
     private static int EntryBytesMax(KeyValuePair<Key, ItemTree> entry) =>
         entry.Key.Flat.Length + entry.Value.ByteCount + KeyPageBuilder.EntryOverheadMax;
@@ -196,7 +201,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         _vacated = _vacated is null ? null : new BitArray(_vacated),
         _vacatedCount = _vacatedCount,
         _packedBytes = _packedBytes,
-        _looseAfterPacking = _looseAfterPacking,
+        _unpackableCount = _unpackableCount,
         LooseBytes = LooseBytes,
     };
 
@@ -229,7 +234,7 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         return new KeyBucket(range, page, ends.Build(page, expiring), loose)
         {
             _packedBytes = builder.ByteCount,
-            _looseAfterPacking = loose.Count,
+            _unpackableCount = loose.Count,
             LooseBytes = loose.Sum(entry => KeyTable.BytesOf(entry.Key, entry.Value)),
         };
     }
