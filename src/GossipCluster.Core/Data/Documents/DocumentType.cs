@@ -43,6 +43,8 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
     public override DataValue? TryReadAtOnce(ReadOnlySpan<ItemView> items, ReplicaTable table, KeyNotes? notes) =>
         SmallDocument.TryRead(items, table, notes);
 
+    public override DataValue? TryReadLeaf(byte[] leaf) => PlainDocument.TryRead(leaf);
+
     public override Operation ReadOperation(ref WireReader reader, int depth) => DocumentWire.Read(ref reader);
 
     public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer) =>

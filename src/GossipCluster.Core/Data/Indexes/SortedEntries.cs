@@ -63,6 +63,9 @@ internal sealed class SortedEntries
         return _leaves[place].Below(bound) ?? (place > 0 ? _leaves[place - 1].Below(bound) : null);
     }
 
+    /// <summary>True if <see cref="Between"/> has an entry.</summary>
+    public bool HasBetween(ReadOnlySpan<byte> low, ReadOnlySpan<byte> high) => From(low) is { } first && high.SequenceCompareTo(first) > 0;
+
     /// <summary>The entries from one bound up to, but not including, another. The set may change between two steps.</summary>
     public IEnumerable<byte[]> Between(byte[] low, byte[] high, bool isDescending)
     {

@@ -154,7 +154,7 @@ internal sealed class SortedLeaf
         {
             var entry = At(offset);
             if (entry.Shared < matched) return new Place(offset, matched, entry.Shared, IsEqual: false);
-            if (entry.Shared == matched)
+            if (entry.Shared == matched && !BeginsBelow(entry, bound))
             {
                 var rest = RestOf(entry);
                 var common = matched + rest.CommonPrefixLength(bound[matched..]);
@@ -168,6 +168,10 @@ internal sealed class SortedLeaf
 
         return new Place(Length, matched, 0, IsEqual: false);
     }
+
+    /// <summary>For an entry that shares its start with a bound. Their next byte decides most comparisons.</summary>
+    private bool BeginsBelow(Stored entry, ReadOnlySpan<byte> bound) =>
+        entry.Start < entry.End && entry.Shared < bound.Length && _bytes[entry.Start] < bound[entry.Shared];
 
     /// <summary>Puts together the last of some entries. It goes back only until it reaches a start that is known.</summary>
     private byte[] LastOf(ReadOnlySpan<ushort> offsets, ReadOnlySpan<byte> start)

@@ -38,10 +38,8 @@ internal sealed class CandidateQueue(SearchTask task)
     public void Add(IndexRun run, List<SearchedIndex> sources)
     {
         var rest = task.After is { } after ? run with { Positions = run.Positions.After(after) } : run;
-        foreach (var source in sources)
-        {
-            if (!run.IsOfTimes || source.Index.MayHaveTimes) Advance(new Head(source, _reader.Read(source, rest).GetEnumerator(), default));
-        }
+        foreach (var source in _reader.Among(sources, rest))
+            Advance(new Head(source, _reader.Read(source, rest).GetEnumerator(), default));
     }
 
     /// <summary>Adds a key whose position no entry shows.</summary>

@@ -49,10 +49,17 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
     public async Sliced<Findings> Run()
     {
+        var searching = Search();
+        var hasPaused = !searching.IsCompleted;
+        var findings = await searching;
+        return hasPaused && !sources.TrueForAll(source => source.IsCurrent) ? Findings.NotReady : findings;
+    }
+
+    private async Sliced<Findings> Search()
+    {
         var drafted = DraftedKeys();
         var isCounted = _plan.CountsEntries && task.After is null && drafted.Count + Skipped.Count == 0;
-        var findings = (isCounted ? await TryCountEntries() : null) ?? await Walk(drafted);
-        return sources.TrueForAll(source => source.IsCurrent) ? findings : Findings.NotReady;
+        return (isCounted ? await TryCountEntries() : null) ?? await Walk(drafted);
     }
 
     /// <summary>Null if some keys need a read.</summary>

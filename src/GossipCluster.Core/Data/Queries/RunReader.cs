@@ -16,6 +16,17 @@ internal sealed class RunReader(IndexPath path, byte[] bucket)
 
     public IEnumerable<PlacedEntry> Read(SearchedIndex source, IndexRun run) => Read(source, run, path.FixedCount + 1);
 
+    /// <summary>The sources that may have entries in a run. For one value, most partitions have none.</summary>
+    public List<SearchedIndex> Among(List<SearchedIndex> sources, IndexRun run)
+    {
+        if (run.IsOfTimes) sources = sources.FindAll(source => source.Index.MayHaveTimes);
+        if (sources.Count <= 1 || run.Positions.IsEmpty || path.Defaults.Skip(1).Any(value => value is not null)) return sources;
+
+        var low = run.EntryAt(bucket, run.Positions.Low);
+        var high = run.EntryAt(bucket, run.Positions.High);
+        return sources.FindAll(source => source.Entries.HasBetween(low, high));
+    }
+
     private IEnumerable<PlacedEntry> Read(SearchedIndex source, IndexRun run, int firstPart)
     {
         if (run.Positions.IsEmpty) return [];

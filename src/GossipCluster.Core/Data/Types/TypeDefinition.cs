@@ -47,6 +47,9 @@ internal abstract class TypeDefinition(DataType type) : ItemLayout(type)
     /// <summary>A faster way to the value of a small key, from all items that count. Null if the builder must compute it.</summary>
     public virtual DataValue? TryReadAtOnce(ReadOnlySpan<ItemView> items, ReplicaTable table, KeyNotes? notes) => null;
 
+    /// <summary>The same from the bytes of a key with one leaf. It must return null if the key has notes or times.</summary>
+    public virtual DataValue? TryReadLeaf(byte[] leaf) => null;
+
     /// <summary>Reads what <see cref="Operation.Write"/> wrote. The result is void if the reader has failed.</summary>
     public abstract Operation ReadOperation(ref WireReader reader, int depth);
 

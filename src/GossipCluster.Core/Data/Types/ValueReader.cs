@@ -69,6 +69,7 @@ internal static class ValueReader
         var root = tree.RootByte;
         var type = TypeDefinition.Of(ItemPath.TypeOf(root));
         if (tree.ByteCount > type.ReadAtOnceBytesMax) return null;
+        if (tree.Root is byte[] leaf && type.TryReadLeaf(leaf) is { } plain) return plain;
 
         var items = Scratch;
         KeyNotes? notes = null;

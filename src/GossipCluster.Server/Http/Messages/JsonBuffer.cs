@@ -6,7 +6,7 @@ namespace GossipCluster.Node.Http.Messages;
 
 /// <summary>Builds JSON in pooled memory, so that its length is known before the answer starts.</summary>
 /// <remarks>Strings are written as ASCII, like in Riak: <c>ü</c> becomes <c>\u00fc</c>. Riak's Erlang client fails on lists of keys that contain raw UTF-8.</remarks>
-internal sealed class JsonBuffer : IDisposable
+internal sealed class JsonBuffer(int capacity = 0) : IDisposable
 {
     // ASCII characters that need no escape in a JSON string.
     private static readonly SearchValues<byte> Plain = SearchValues.Create([.. Enumerable.Range(' ', 0x80 - ' ').Select(c => (byte)c).Where(c => c is not ((byte)'"' or (byte)'\\'))]);
@@ -15,7 +15,7 @@ internal sealed class JsonBuffer : IDisposable
     private static readonly SearchValues<byte> Allowed =
         SearchValues.Create([.. Enumerable.Range(' ', 0x100 - ' ').Where(c => c is not ('"' or '\\')).Select(c => (byte)c)]);
 
-    private byte[] _bytes = ArrayPool<byte>.Shared.Rent(512);
+    private byte[] _bytes = ArrayPool<byte>.Shared.Rent(Math.Max(capacity, 512));
 
     /// <summary>The number of bytes written.</summary>
     public int Length { get; private set; }

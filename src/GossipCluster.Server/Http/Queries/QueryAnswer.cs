@@ -9,9 +9,12 @@ namespace GossipCluster.Node.Http.Queries;
 /// <summary>The JSON of a page.</summary>
 internal sealed record QueryAnswer(Query Query, QueryReply.Page Page, bool HasStats)
 {
-    public Answer ToJson()
+    // The text around a key and its value.
+    private const int RowBytes = 20;
+
+    public Answer ToJson(int expectedBytes)
     {
-        var json = new JsonBuffer();
+        var json = new JsonBuffer(expectedBytes + (Page.Matches.Count * RowBytes));
         json.Raw((byte)'{');
         if (Page.Total is { } total) WriteTotal(json, total);
         else WriteResults(json);

@@ -83,14 +83,14 @@ internal sealed class QueryEndpoints(StoreGateway gateway)
             return Refusal.ValueTooLarge with { Sentence = $"The value of '{huge.Key.Name}' is too large for a page. Send values=false." };
 
         var bytes = page.Matches.Sum(match => match.Key.Flat.Length + (match.Value is { } one ? TypeJson.BytesOf(one, int.MaxValue) : 0));
-        if (bytes <= ReplyMemory.SmallBytes) return answer.ToJson();
+        if (bytes <= ReplyMemory.SmallBytes) return answer.ToJson((int)bytes);
 
         using var reserved = await ReplyMemory.OfProcess.ReserveAsync(http, bytes, answer.Query.Timeout);
         if (reserved is null) return ReplyMemory.Busy;
 
         // The reservation now counts the page, so a slow client need not delay other queries.
         turn.Dispose();
-        await answer.ToJson().ExecuteAsync(http);
+        await answer.ToJson(ReplyMemory.SmallBytes).ExecuteAsync(http);
         return Results.Empty;
     }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using CsCheck;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 using static GossipCluster.Core.Tests.Data.Documents.DocumentCopies;
 
@@ -14,12 +15,25 @@ public sealed class SmallDocumentTests
     public void Any_names_get_the_order_and_the_escapes_of_the_builder() => Property.ForAll(Gen.Int, times: 200, law: seed =>
     {
         var copies = new DocumentCopies();
-        var document = RandomObject(new Random(seed), depth: 0);
+        var document = RandomObject(new Random(seed), NameParts, depth: 0);
 
         copies.Write(copies.A, DocumentSteps.Put(document.ToJsonString()), seed % 2 == 0 ? copies.NewId() : null);
 
         AssertReadsAsBuilt(copies.A);
         Assert.True(JsonNode.DeepEquals(document, DocumentSteps.NodeOf(copies.A.Read(Order))));
+    });
+
+    [Fact]
+    public void A_leaf_with_plain_names_is_copied_in_the_order_of_the_builder() => Property.ForAll(Gen.Int, times: 200, law: seed =>
+    {
+        var copies = new DocumentCopies();
+        var document = RandomObject(new Random(seed), ["a", "b", "aaaaaa", "é"], depth: 0);
+
+        copies.Write(copies.A, DocumentSteps.Put(document.ToJsonString()));
+
+        AssertReadsAsBuilt(copies.A);
+        if (copies.A.Durable.TreeOf(Order).Root is byte[] leaf)
+            Assert.True(JsonNode.DeepEquals(document, DocumentSteps.NodeOf(PlainDocument.TryRead(leaf))));
     });
 
     [Fact]
@@ -36,13 +50,13 @@ public sealed class SmallDocumentTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, json.Length, 2 * json.Length);
     }
 
-    private static JsonObject RandomObject(Random random, int depth)
+    private static JsonObject RandomObject(Random random, string[] nameParts, int depth)
     {
         var members = new JsonObject();
         for (var left = random.Next(12); left > 0; left--)
         {
-            var name = string.Concat(random.GetItems(NameParts, random.Next(4)));
-            members[name] = depth < 2 && random.Next(5) == 0 ? RandomObject(random, depth + 1) : random.Next();
+            var name = string.Concat(random.GetItems(nameParts, random.Next(4)));
+            members[name] = depth < 2 && random.Next(5) == 0 ? RandomObject(random, nameParts, depth + 1) : random.Next();
         }
 
         return members;
