@@ -88,8 +88,15 @@ internal sealed class Shard
     /// <summary>Starts a write, or another operation, for a client of this node.</summary>
     public void Write(IReply<WriteReply> client, WriteCommand command, ReplicaAddress replica, IWriteTrace? trace)
     {
-        if (ReasonToRefuse() is { } reason) client.Send(new WriteReply.Unavailable(reason, WriteReplies.RetryAfter));
-        else if (!Parts.DirectReads.TryBegin(client, command, replica, trace)) Parts.Requests.Begin(client, command, replica, trace);
+        if (ReasonToRefuse() is { } reason)
+        {
+            client.Send(new WriteReply.Unavailable(reason, WriteReplies.RetryAfter));
+            return;
+        }
+
+        if (Parts.DirectReads.TryBegin(client, command, replica, trace)) return;
+        if (Parts.SharedReads.TryBegin(client, command, replica, trace)) return;
+        Parts.Requests.Begin(client, command, replica, trace);
     }
 
     /// <summary>Starts a read for a client of this node.</summary>

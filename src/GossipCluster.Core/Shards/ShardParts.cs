@@ -65,6 +65,7 @@ internal sealed class ShardParts
         Add(new LongWork(requestParts));
         Requests = Add(new KeyRequests(shard, Replicas, requestParts));
         DirectReads = Add(new DirectReads(shard, Replicas, barriers, Requests, pacing));
+        SharedReads = Add(new SharedReads(shard, Replicas, Requests, deciding));
         Waits = Add(new ConvergenceWaits(shard, Replicas));
         Reads = Add(new Reads(shard, Replicas, Waits, pacing, Work));
         Add(new ReadAnswers(shard, Replicas, Work));
@@ -126,6 +127,8 @@ internal sealed class ShardParts
     public KeyRequests Requests { get; }
 
     public DirectReads DirectReads { get; }
+
+    public SharedReads SharedReads { get; }
 
     public ConvergenceWaits Waits { get; }
 

@@ -16,7 +16,7 @@ internal sealed class UserCall(Simulation world, Operation operation, string? ke
 {
     public const string Index = "unique(/email)";
 
-    private static readonly Key Bucket = Key.OfAtomicBucket("users", "b");
+    public static readonly Key Bucket = Key.OfAtomicBucket("users", "b");
 
     public WriteId? Id { get; init; }
 

@@ -149,6 +149,12 @@ public enum DecidingMutant
     /// <summary>An expired document stays when another one gets its unique value.</summary>
     ExpiredHolderStays,
 
+    /// <summary>Shared reads use a copy that lacks changes which their decision has read.</summary>
+    ReadsAnyCopy,
+
+    /// <summary>Shared reads use a key that has changed since their decision.</summary>
+    ReadsChangedKey,
+
     /// <summary>A voter is replaced by a new primary that has not reported its disk, and therefore cannot vote.</summary>
     VacantPlace,
 }
@@ -199,6 +205,10 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
     public override bool MayKeepDraft(bool hasSeenAll) => base.MayKeepDraft(hasSeenAll) || mutant == DecidingMutant.KeepsAnyDraft;
 
     public override bool MayDropDraft(bool isStoredNowhere) => base.MayDropDraft(isStoredNowhere) || mutant == DecidingMutant.DropsAnyDraft;
+
+    public override bool MayReadOwnCopy(bool hasAll) => base.MayReadOwnCopy(hasAll) || mutant == DecidingMutant.ReadsAnyCopy;
+
+    public override bool MayReadOwnKey(bool isUnchanged) => base.MayReadOwnKey(isUnchanged) || mutant == DecidingMutant.ReadsChangedKey;
 
     public override bool MayCompact(bool areIdsClosed) => base.MayCompact(areIdsClosed) || mutant == DecidingMutant.CompactsOpenId;
 

@@ -17,7 +17,8 @@ public sealed class DecidingTests
         .. Enum.GetValues<DecidingMutant>().Skip(1)
             .Except([.. StoryTests.All.Keys, .. ReconfigurationTests.Stories.Keys, .. OldVotersTests.Stories.Keys])
             .Except([.. FoundingTests.Stories.Keys, .. EarlyDraftTests.Stories.Keys, LimitMajorityTests.MutantOfVoters])
-            .Except([.. Atomic.BucketTests.OwnMutants, .. PastPrimariesTests.Stories.Keys, DecidingMutant.VacantPlace]),
+            .Except([.. Atomic.BucketTests.OwnMutants, .. PastPrimariesTests.Stories.Keys, DecidingMutant.VacantPlace])
+            .Except([DecidingMutant.ReadsAnyCopy, DecidingMutant.ReadsChangedKey]),
     ];
 
     [Fact]

@@ -12,6 +12,12 @@ internal class DecidingRules : DecisionRules
     /// <summary>A key that has expired for one command has expired for all later ones, whatever their clocks say.</summary>
     public virtual bool DeletesExpired => true;
 
+    /// <summary>A copy that lacks a change which a shared decision has read would show an old value.</summary>
+    public virtual bool MayReadOwnCopy(bool hasAll) => hasAll;
+
+    /// <summary>A copy can have any subset of the changes after a shared decision. The key may never have had that value.</summary>
+    public virtual bool MayReadOwnKey(bool isUnchanged) => isUnchanged;
+
     /// <summary>An id is not compacted while a proposal may add to it. A share of a counter would count twice.</summary>
     public virtual bool MayCompact(bool areIdsClosed) => areIdsClosed;
 

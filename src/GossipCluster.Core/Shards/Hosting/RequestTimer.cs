@@ -61,6 +61,20 @@ internal class RequestTimer(InputClock clock)
         Enter(seen);
     }
 
+    /// <summary>The request has only waited for another one, which has now ended. Its time has the same causes.</summary>
+    public void Follow(RequestTimer other)
+    {
+        other.Enter(TimeUse.Run);
+        var whole = clock.Now - other.StartedAt;
+        var share = whole > TimeSpan.Zero ? (float)((clock.Now - _countedAt) / whole) : 0;
+        for (var use = 0; use <= (int)TimeUse.Vote; use++) _spent[use] += share * other._spent[use];
+
+        Call = other.Call;
+        _ticksOfWork = other._ticksOfWork;
+        _countedAt = clock.Now;
+        _stalled = clock.Stalled;
+    }
+
     /// <summary>Adds time that the shard's clock does not show: before the first input of the request, or within its last.</summary>
     public void Add(TimeUse use, TimeSpan time) => _spent[(int)use] += time.Ticks * (1f / TimeSpan.TicksPerMillisecond);
 
