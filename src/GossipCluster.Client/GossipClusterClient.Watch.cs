@@ -60,7 +60,8 @@ public sealed partial class GossipClusterClient
     }
 
     /// <summary>Opens a watch on one node. Returns null if the caller must try the next node.</summary>
-    private async Task<HttpResponseMessage?> ConnectAsync(NodeRotation.Node node, string pathAndQuery, string? after, CancellationToken cancel)
+    private async Task<HttpResponseMessage?> ConnectAsync(
+        NodeRotation.Node node, string pathAndQuery, string? after, CancellationToken cancel)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(node.Address + pathAndQuery, PathAsItIs));
         request.Headers.TryAddWithoutValidation("Accept", $"text/event-stream, {Problem.MediaType}");
@@ -75,7 +76,8 @@ public sealed partial class GossipClusterClient
             if (response.StatusCode == HttpStatusCode.OK) return response;
             if ((int)response.StatusCode < 500) await ThrowUnlessDoneAsync(response, cancel);
         }
-        catch (Exception failed) when (failed is HttpRequestException or IOException || (failed is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception failed) when (failed is HttpRequestException or IOException
+            || (failed is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             // The caller tries the next node.
             if (failed is OperationCanceledException) node.Timeouts++;
@@ -92,7 +94,8 @@ public sealed partial class GossipClusterClient
     }
 
     /// <summary>The next event; null if the connection has ended or was silent for too long.</summary>
-    private static async Task<WatchEvent?> NextAsync(StreamReader lines, TimeSpan silenceMax, CancellationToken hanging, CancellationToken cancel)
+    private static async Task<WatchEvent?> NextAsync(
+        StreamReader lines, TimeSpan silenceMax, CancellationToken hanging, CancellationToken cancel)
     {
         string? id = null, name = null, data = null;
         using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancel, hanging);
@@ -115,7 +118,8 @@ public sealed partial class GossipClusterClient
                 else if (line.StartsWith("data: ", StringComparison.Ordinal)) data = line[6..];
             }
         }
-        catch (Exception ended) when (ended is IOException or HttpRequestException || (ended is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception ended) when (ended is IOException or HttpRequestException
+            || (ended is OperationCanceledException && !cancel.IsCancellationRequested))
         {
             return null;
         }
@@ -129,7 +133,8 @@ public sealed partial class GossipClusterClient
         return name switch
         {
             "change" => new WatchEvent.Changed(
-                json.GetProperty("key").GetString()!, json.GetProperty("type").GetString()!, json.GetProperty("value").Clone(), json.GetProperty("context").GetString()!)
+                json.GetProperty("key").GetString()!, json.GetProperty("type").GetString()!, json.GetProperty("value").Clone(),
+                json.GetProperty("context").GetString()!)
             {
                 Bucket = TextOrNull(json, "bucket"),
             },

@@ -40,12 +40,14 @@ internal sealed class Backlog(IReadOnlyDictionary<DocumentId, Tag> records, Time
         }
     }
 
-    public void EndSnapshot()
+    public void EndSnapshot(SubscriptionRules rules)
     {
         lock (_gate)
         {
             var missing = _unseen ?? [];
             _unseen = null;
+            if (!rules.ComparesRecords) return;
+
             foreach (var id in missing) Add(new Notice(id, Tag.Absent));
         }
     }

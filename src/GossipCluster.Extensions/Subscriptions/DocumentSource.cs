@@ -12,6 +12,7 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
     private const int DecidingReadsMax = 16;
 
     private readonly ClassScope _class = documents.ScopeOf<T>();
+    private readonly Deletes _deletes = new(store, subscription.BucketType);
 
     public IAsyncEnumerable<WatchEvent> WatchAsync(WatchOptions options, CancellationToken cancel)
     {
@@ -82,13 +83,16 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
 
     private Reading ReadingOf(Notice notice, BatchResult result)
     {
-        if (result.IsDone) return ReadingOf(notice, result.Body.GetProperty("value"));
+        if (result.IsDone) return ReadingOf(notice, result.Body.GetProperty("value")) with { ETag = TextOf(result, "etag") };
         if (result.Status == (int)HttpStatusCode.NotFound) return new Reading(notice);
 
         var failure = result.Status < (int)HttpStatusCode.InternalServerError ? Failure.Refused : Failure.Unavailable;
-        var title = result.Body.TryGetProperty("title", out var text) ? text.GetString() : null;
+        var title = TextOf(result, "title");
         return new Reading(notice) { Error = new GossipClusterException(failure, result.Body.GetRawText()) { Title = title } };
     }
+
+    private static string? TextOf(BatchResult result, string name) =>
+        result.Body.TryGetProperty(name, out var text) ? text.GetString() : null;
 
     private Reading ReadingOf(Notice notice, JsonElement value) => new(notice, TagOf(notice.Id, value), value);
 
@@ -108,18 +112,11 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
     private async Task<bool> DeleteAsync(Reading handled, CancellationToken cancel)
     {
         var id = handled.Notice.Id;
+        if (handled.ETag is { } etag && await _deletes.TryAsync(id, etag, cancel)) return true;
+
         var present = await DecideAsync(handled.Notice, cancel);
         if (!present.Exists) return true;
-        if (TagOf(id, present.Value) != handled.Tag) return false;
-        try
-        {
-            await store.DeleteWithAsync(KeyOf(id), new WriteOptions { IfMatch = present.ETag }, cancel);
-            return true;
-        }
-        catch (GossipClusterException refused) when (refused.IsConditionFailed)
-        {
-            return false;
-        }
+        return TagOf(id, present.Value) == handled.Tag && await _deletes.TryAsync(id, present.ETag!, cancel);
     }
 
     private Task<Datum<JsonElement>> DecideAsync(Notice notice, CancellationToken cancel) =>

@@ -8,6 +8,9 @@ internal sealed record Reading(Notice Notice, Tag Tag = default, JsonElement Val
 {
     public GossipClusterException? Error { get; init; }
 
+    /// <summary>The condition for a delete of this state; null if the node has sent none.</summary>
+    public string? ETag { get; init; }
+
     /// <summary>True if the read and the feed disagree on whether the document exists. One of them will catch up.</summary>
     public bool IsInDoubt => Tag.IsAbsent != Notice.Tag.IsAbsent;
 

@@ -1,4 +1,5 @@
 using GossipCluster.Client;
+using GossipCluster.Extensions.Subscriptions;
 
 namespace GossipCluster.Extensions;
 
@@ -26,6 +27,8 @@ public sealed record SubscriptionOptions
 
     /// <summary>The key of a client from <c>AddKeyedGossipClusterClient</c>. Default: the store without a key.</summary>
     public string? ClientName { get; init; }
+
+    internal SubscriptionRules Rules { get; init; } = SubscriptionRules.Default;
 
     internal string? ErrorOf()
     {

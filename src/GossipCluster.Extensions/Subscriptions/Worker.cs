@@ -16,6 +16,7 @@ internal sealed class Worker<T>(
     private const int BadContextAttemptsMax = 6;
 
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(100);
 
     private readonly Channel<Reading> _opened = Channel.CreateBounded<Reading>(options.ConcurrencyMax);
     private readonly Channel<(Notice Notice, Tag Tag)> _handled = Channel.CreateBounded<(Notice, Tag)>(2 * Backlog.BatchCountMax);
@@ -54,7 +55,7 @@ internal sealed class Worker<T>(
             RetryAfter = options.RetryDelay,
             OnUnavailable = () => status.Interrupted(new GossipClusterException(Failure.Unavailable, "No node sends the change feed.")),
         };
-        await foreach (var received in source.WatchAsync(watch, cancel))
+        await foreach (var received in options.Rules.EventsOf(() => source.WatchAsync(watch, cancel)))
         {
             switch (received)
             {
@@ -68,7 +69,7 @@ internal sealed class Worker<T>(
                     backlog.BeginSnapshot();
                     break;
                 case WatchEvent.Position:
-                    backlog.EndSnapshot();
+                    backlog.EndSnapshot(options.Rules);
                     status.Connected();
                     break;
             }
@@ -96,10 +97,13 @@ internal sealed class Worker<T>(
                 else changed.Add(reading);
             }
 
-            await records.SetAsync(changed.Select(reading => (reading.Notice.Id, Tag.Open)), cancel);
+            await records.SetAsync(changed.Select(OpenRecordOf), cancel);
             foreach (var reading in changed) await _opened.Writer.WriteAsync(reading, cancel);
         }
     }
+
+    private (DocumentId Id, Tag Tag) OpenRecordOf(Reading reading) =>
+        (reading.Notice.Id, options.Rules.RecordDuringCall(records.Tags.GetValueOrDefault(reading.Notice.Id), reading.Tag));
 
     private void ReadLater(Reading reading)
     {
@@ -118,7 +122,7 @@ internal sealed class Worker<T>(
             {
                 var changed = source.Parse(reading, fence);
                 await handle(changed, cancel);
-                var handled = (reading.Notice, changed.IsDeletedByHandler ? Tag.Absent : reading.Tag);
+                var handled = (reading.Notice, changed.IsDeletedByHandler ? Tag.Absent : await options.Rules.RecordAfterCallAsync(reading));
 
                 // The first attempt also succeeds while the worker stops.
                 if (!_handled.Writer.TryWrite(handled)) await _handled.Writer.WriteAsync(handled, cancel);
@@ -136,6 +140,9 @@ internal sealed class Worker<T>(
     {
         while (await _handled.Reader.WaitToReadAsync(cancel))
         {
+            // While more calls are about to finish, one large write of records is much cheaper than many small ones.
+            if (_opened.Reader.Count > 0 && _handled.Reader.Count < Backlog.BatchCountMax / 4) await Task.Delay(GatherTime, cancel);
+
             List<(Notice Notice, Tag Tag)> batch = [];
             while (batch.Count < Backlog.BatchCountMax && _handled.Reader.TryRead(out var handled)) batch.Add(handled);
 

@@ -1,4 +1,5 @@
 using GossipCluster.Client;
+using GossipCluster.Extensions.Subscriptions;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Extensions.Tests.Subscriptions;
@@ -17,6 +18,9 @@ public sealed class KilledWorkerTests : ApplicationTest
     private static readonly string[] Histories =
         [.. from first in "-a" from second in States from third in States select $"{first}{second}{third}"];
 
+    private readonly List<string> _mistakes = [];
+    private SubscriptionRules _rules = SubscriptionRules.Default;
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -28,7 +32,26 @@ public sealed class KilledWorkerTests : ApplicationTest
         var step = 1;
         while (await RunAsync(step, isKilledThere)) step++;
 
+        Assert.Empty(_mistakes);
         Assert.True(step > 2 * Histories.Count(history => history[0] != history[1]), $"The worker had only {step} steps.");
+    }
+
+    [Theory]
+    [InlineData(SubscriptionMutant.RecordOnlyAfterCall, true)]
+    [InlineData(SubscriptionMutant.RecordBeforeCall, true)]
+    [InlineData(SubscriptionMutant.RecordPresentState, false)]
+    [InlineData(SubscriptionMutant.ScanBeforeWatch, false)]
+    [InlineData(SubscriptionMutant.ScanOnlyDocuments, true)]
+    public async Task A_simpler_design_is_detected(SubscriptionMutant mutant, bool isKilledThere)
+    {
+        LongTests.Require();
+        await Node.Client.CreateAtomicTypeAsync(Type, "document", Cancel);
+        _rules = new BrokenSubscriptionRules(mutant, new DocumentType(Node.Client, Type));
+
+        var step = 1;
+        while (_mistakes.Count == 0 && await RunAsync(step, isKilledThere)) step++;
+
+        Assert.NotEmpty(_mistakes);
     }
 
     /// <summary>Returns false if the worker has finished before that step.</summary>
@@ -48,11 +71,15 @@ public sealed class KilledWorkerTests : ApplicationTest
             await trap.PassAsync(isStep: !body.StartsWith("""{"operations":[{"key":"page-""", StringComparison.Ordinal));
             return null;
         });
-        await using (var victim = await Subscriber.StartAsync<Note>(client, HandleAsync, Type, bucket))
+        await using (var victim = await Subscriber.StartAsync<Note>(client, HandleAsync, Type, bucket, _rules))
         {
             await SoonAsync(true, async () => trap.IsSprung || await victim.HealthAsync() == "Healthy: Backlog: 0.");
             if (!await trap.DisarmAsync()) return false;
-            if (!kills) await mirror.WaitForAsync(EntriesAt(bucket, moment: 2));
+            if (!kills)
+            {
+                await WaitForFeedAsync(bucket, mirror, victim);
+                Compare(bucket, mirror, moment: 2);
+            }
         }
 
         Clock.Advance(new SubscriptionOptions().LeaseDuration * 2);
@@ -69,9 +96,31 @@ public sealed class KilledWorkerTests : ApplicationTest
 
     private async Task CatchUpAsync(string bucket, Mirror mirror, int moment)
     {
-        await using var subscriber = await Subscriber.StartAsync<Note>(Node.Client, mirror.HandleAsync, Type, bucket);
+        await using var subscriber = await Subscriber.StartAsync<Note>(Node.Client, mirror.HandleAsync, Type, bucket, _rules);
         await subscriber.WaitIdleAsync();
-        await mirror.WaitForAsync(EntriesAt(bucket, moment));
+        Compare(bucket, mirror, moment);
+    }
+
+    /// <summary>The bucket has one feed. When the second change of a further document arrives, all earlier changes have arrived.</summary>
+    private async Task WaitForFeedAsync(string bucket, Mirror mirror, Subscriber subscriber)
+    {
+        var documents = new DocumentType(Node.Client, Type);
+        await subscriber.WaitIdleAsync();
+        await documents.PutAsync(bucket, "last", new Note("x"), cancel: Cancel);
+        await SoonAsync(true, HasLastAsync);
+        await subscriber.WaitIdleAsync();
+        await documents.DeleteAsync(bucket, "last", cancel: Cancel);
+        await SoonAsync(false, HasLastAsync);
+        await subscriber.WaitIdleAsync();
+
+        Task<bool> HasLastAsync() => Task.FromResult(mirror.Entries.Contains($"{bucket}/last=x", StringComparer.Ordinal));
+    }
+
+    private void Compare(string bucket, Mirror mirror, int moment)
+    {
+        var different = mirror.Entries.ToHashSet(StringComparer.Ordinal);
+        different.SymmetricExceptWith(EntriesAt(bucket, moment));
+        _mistakes.AddRange(different);
     }
 
     private static IEnumerable<string> EntriesAt(string bucket, int moment) =>

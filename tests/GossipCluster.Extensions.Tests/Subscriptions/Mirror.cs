@@ -12,6 +12,8 @@ internal sealed class Mirror
 
     public ConcurrentQueue<ChangedDocument<Note>> Calls { get; } = new();
 
+    public IEnumerable<string> Entries => _texts.Select(entry => $"{entry.Key}={entry.Value}");
+
     public Task HandleAsync(ChangedDocument<Note> changed)
     {
         Calls.Enqueue(changed);
@@ -22,8 +24,7 @@ internal sealed class Mirror
 
     /// <summary>Waits until the copy has exactly these entries, each as <c>bucket/key=text</c>.</summary>
     public Task WaitForAsync(params IEnumerable<string> entries) => Eventually.EqualAsync(
-        Join(entries), _ => Task.FromResult(Join(_texts.Select(entry => $"{entry.Key}={entry.Value}"))), TimeSpan.FromMinutes(1),
-        TestContext.Current.CancellationToken);
+        Join(entries), _ => Task.FromResult(Join(Entries)), TimeSpan.FromMinutes(1), TestContext.Current.CancellationToken);
 
     private static string Join(IEnumerable<string> entries) => string.Join(' ', entries.Order(StringComparer.Ordinal));
 }

@@ -1,4 +1,5 @@
 using GossipCluster.Client;
+using GossipCluster.Extensions.Subscriptions;
 using GossipCluster.MultiNode.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -21,11 +22,13 @@ internal sealed class Subscriber(IHost host, RecordedLog log) : IAsyncDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public static async Task<Subscriber> StartAsync<T>(
-        IGossipCluster store, Func<ChangedDocument<T>, Task> handle, string type = "documents", string? bucket = "b")
+        IGossipCluster store, Func<ChangedDocument<T>, Task> handle, string type = "documents", string? bucket = "b",
+        SubscriptionRules? rules = null)
         where T : class
     {
         var log = new RecordedLog();
         var options = new SubscriptionOptions { RetryDelay = TimeSpan.FromMilliseconds(10), BacklogAgeMax = TimeSpan.FromSeconds(2) };
+        if (rules is not null) options = options with { Rules = rules };
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(store).AddSingleton(handle).AddSingleton<ILoggerProvider>(log);
         builder.Services.AddGossipClusterSubscription<T, Handler<T>>(Name, type, bucket, options);

@@ -1,4 +1,5 @@
 using GossipCluster.Client;
+using GossipCluster.Commands.Security;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Extensions.Tests.Subscriptions;
@@ -32,5 +33,46 @@ public sealed class SubscriptionSpec : ClusterTest
 
         await mirror.WaitForAsync("b/k=large side", "c/k=1", "d/k=small side");
         Assert.Single(mirror.Calls, call => call.Bucket == "c");
+    }
+
+    [Fact]
+    public async Task A_worker_with_the_least_permissions_goes_on_from_the_progress_in_a_restored_backup()
+    {
+        TakesLong();
+        var secret = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create() };
+        var node = (await StartCompleteAsync(1, new ClusterPlan { EnvironmentOf = _ => secret, Extra = ["--partitions", "4"] }))[0];
+        var backups = $"{node.DataFolder}-backups";
+        foreach (var key in (string[])["handled", "deleted"]) await node.Client.Documents.PutAsync("b", key, new Note("1"), cancel: Cancel);
+        Assert.Equal(["deleted=1", "handled=1"], await CatchUpAsync(node));
+        await node.Client.Documents.PutAsync("b", "waiting", new Note("1"), cancel: Cancel);
+        await node.Client.Documents.DeleteAsync("b", "deleted", cancel: Cancel);
+        await GossipAsync(node, "backup", "create", backups);
+
+        await node.KillAsync();
+        await node.RestartAsync(emptyDisk: true);
+        await node.WaitReadyAsync(Patience, Cancel);
+        await GossipAsync(node, "backup", "restore", backups);
+
+        Assert.Equal(["deleted=", "waiting=1"], await CatchUpAsync(node));
+    }
+
+    /// <summary>Returns the calls of the handler.</summary>
+    private static async Task<List<string>> CatchUpAsync(ClusterNode node)
+    {
+        string[] permissions = ["read:documents/b", "write:gossipcluster-subscriptions", "write:registers/gossipcluster-subscriptions"];
+        var printed = await GossipAsync(node, ["token", "create", "worker", .. permissions]);
+        var token = printed.Split().First(word => word.StartsWith("gct_", StringComparison.Ordinal));
+        using var client = new GossipClusterClient(node.Client.Options with { Token = token });
+        var mirror = new Mirror();
+        await using var subscriber = await Subscriber.StartAsync<Note>(client, mirror.HandleAsync);
+        await subscriber.WaitIdleAsync();
+        return [.. mirror.Calls.Select(call => $"{call.Key}={call.Value?.Text}").Order(StringComparer.Ordinal)];
+    }
+
+    private static async Task<string> GossipAsync(ClusterNode node, params string[] arguments)
+    {
+        var result = await GossipCli.RunAsync(node, arguments, Cancel);
+        Assert.True(result.ExitCode == 0, result.Error);
+        return result.Output;
     }
 }

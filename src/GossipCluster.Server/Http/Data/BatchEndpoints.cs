@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data.Types;
@@ -142,7 +143,8 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
         var found = (ReadReply.Found)reply;
         var context = hasContext ? gateway.Encode(read.Key, read.Quorum.N, found.Clock, found.Value) : null;
         FullView? view = isFull ? new FullView(type, found.ExpiresAt, gateway.Now) : null;
-        return [new Result(null, found.Value, context) { View = view }];
+        var tag = type.DataType == DataType.Document && !isFull ? Conditions.ETagOf(found.Value).Trim('"') : null;
+        return [new Result(null, found.Value, context) { View = view, ETag = tag }];
     }
 
     private async Task<Result[]> WriteAsync(List<BatchEntry> entries, bool hasContext)
@@ -164,6 +166,8 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     {
         public FullView? View { get; init; }
 
+        public string? ETag { get; init; }
+
         public bool IsIdDropped { get; init; }
 
         public void Write(JsonBuffer json, in RequestParameters parameters)
@@ -174,6 +178,7 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
             if (Refusal is { IsUnapplied: true }) json.Name("applied"u8).Raw("false"u8);
             if (Value is not null && View is { } full) full.WriteMembers(json, Value, parameters.AllVersions);
             else if (Value is not null) TypeJson.WriteValue(json.Name("value"u8), Value, parameters.AllVersions);
+            if (ETag is not null) json.Name("etag"u8).String(ETag);
             if (Context is not null) json.Name("context"u8).String(Context);
             if (Copies is { } copies) json.Name("copies"u8).Number(copies);
             if (IsIdDropped) json.Name("idempotency"u8).String("dropped");
