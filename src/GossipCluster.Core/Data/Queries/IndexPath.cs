@@ -31,6 +31,9 @@ internal sealed class IndexPath(IndexShape shape, List<Condition.Test> lists, Co
 
     public int FixedCount => lists.Count;
 
+    /// <summary>The values of the fixed members, which no position shows.</summary>
+    public IEnumerable<byte> FixedValues => lists.SelectMany(list => list.Values.Ranges).SelectMany(value => value.Low.Append((byte)0));
+
     public bool IsDescending { get; init; }
 
     /// <summary>True if no document can match.</summary>

@@ -52,6 +52,7 @@ public sealed record Query(Key Bucket, QueryFilter? Filter, ReadQuorum Quorum)
     internal byte[]? After { get; init; }
 
     /// <summary>The query in a form that all members of a cluster can answer; null if there is none.</summary>
+    /// <remarks>Each version with <see cref="Capability.Searches"/> also has the earlier capabilities.</remarks>
     internal Query? For(ShardView? cluster)
     {
         if (cluster?.HasMemberWithout(Capability.Searches) != true) return this;

@@ -6,7 +6,10 @@ using GossipCluster.Core.Data.Indexes;
 namespace GossipCluster.Core.Shards.Queries;
 
 /// <summary>The text with which a client asks any node for the next page: a checksum, and the position where a page has ended.</summary>
-/// <remarks>The checksum covers bucket, index and order. It leaves out the bounds, which clients often compute from the time.</remarks>
+/// <remarks>
+/// The checksum covers bucket, index, order, and the values of fixed members. It leaves out the bounds of ranges, which clients often
+/// compute from the time.
+/// </remarks>
 public static class QueryCursor
 {
     private const int ChecksumBytes = 4;
@@ -37,7 +40,7 @@ public static class QueryCursor
         if (query.Plan is { IsTotal: true }) seed += 4;
         seed += 8 * (path?.FixedCount ?? 0);
 
-        byte[] covered = [.. query.Bucket.BucketPrefix, .. Encoding.UTF8.GetBytes(query.Index), .. position];
+        byte[] covered = [.. query.Bucket.BucketPrefix, .. Encoding.UTF8.GetBytes(query.Index), .. path?.FixedValues ?? [], .. position];
         return Base64Url.EncodeToString([.. XxHash32.Hash(covered, seed), .. position]);
     }
 }

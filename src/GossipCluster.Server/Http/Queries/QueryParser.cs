@@ -50,7 +50,7 @@ internal sealed class QueryParser(QueryParameters parameters, BucketType type)
         // A cursor keeps its index, also if a better one was declared since.
         var choices = plans.Select(plan => Resume(page with { Plan = plan }));
         if (choices.FirstOrDefault(choice => choice is not null) is not { } chosen)
-            return Refusal.BadParameter("'after' must be the 'next' of a page with the same bucket, index and direction.");
+            return Refusal.BadParameter("'after' must be the 'next' of a page with the same bucket, index, order and listed values.");
 
         query = chosen;
         return null;

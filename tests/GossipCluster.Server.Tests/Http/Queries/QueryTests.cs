@@ -171,6 +171,16 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
     public async Task A_bad_query_is_refused_with_its_cause(string query, string cause) => AssertRefused(cause, await QueryAsync(query));
 
     [Fact]
+    public async Task A_cursor_belongs_to_the_value_of_a_fixed_member()
+    {
+        await PutAllAsync("2", "1", "1");
+        var next = JsonNode.Parse((await QueryAsync("""where={"/v":1}&limit=1""")).Body)!["next"];
+
+        AssertRefused("'after' must be", await QueryAsync($$"""where={"/v":2}&after={{next}}"""));
+        Assert.Single(JsonNode.Parse((await QueryAsync($$"""where={"/v":1.0}&after={{next}}""")).Body)!["results"]!.AsArray());
+    }
+
+    [Fact]
     public async Task A_cursor_belongs_to_its_index_and_direction()
     {
         await PutAllAsync("1", "2");
