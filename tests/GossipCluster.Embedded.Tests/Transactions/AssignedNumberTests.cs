@@ -136,6 +136,24 @@ public sealed partial class AssignedNumberTests : IAsyncLifetime
         Assert.True(await brief.ReadAsync("b", "tickets", cancel: Cancel) is { Exists: true, TimeToLive: null });
     }
 
+    [Fact]
+    public async Task A_counter_that_was_put_with_an_expiry_is_refused_until_it_has_none()
+    {
+        const string Type = """{"props":{"datatype":"document","atomic":true,"ttl":600}}""";
+        await ((GossipClusterClient)_node.Client).JsonAsync(HttpMethod.Put, "/types/brief", Type, Cancel);
+        var brief = TypeOf(_node.Client, "brief");
+        await brief.PutAsync("b", "tickets", new JsonObject { ["last"] = 99 }, cancel: Cancel);
+
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => OpenAsync(brief, "a"));
+        Assert.Contains("Put it with ttl=0", refused.Message, StringComparison.Ordinal);
+
+        await brief.PutAsync("b", "tickets", new JsonObject { ["last"] = 99 }, new() { TimeToLive = Timeout.InfiniteTimeSpan }, Cancel);
+        Assert.Equal(100, (await OpenAsync(brief, "a")).Number);
+
+        await brief.PutAsync("b", "tickets", new JsonObject { ["last"] = 999 }, cancel: Cancel);
+        Assert.Equal(1000, (await OpenAsync(brief, "b")).Number);
+    }
+
     [Theory]
     [InlineData("none", "'counter':'c','into':'/n'", "not-found")]
     [InlineData("a", "'counter':'c','into':'/had'", "number-changed")]

@@ -161,6 +161,21 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
         Assert.Equal([204, 403, 404, 403, 403], results);
     }
 
+    [Theory]
+    [InlineData("write", 403)]
+    [InlineData("admin:sets/restored", 204)]
+    public async Task Only_an_administrator_of_the_bucket_may_allow_duplicates(string permission, int status)
+    {
+        const string batch = """
+            {"operations":[{"type":"sets","bucket":"restored","key":"k","op":{"add":"x"},"replace":true,"allow_duplicates":true}]}
+            """;
+
+        using var response = await SendAsync("POST", "/batch", await CreateAsync(permission), batch);
+
+        var answer = JsonElement.Parse(await response.Content.ReadAsStringAsync(Cancel));
+        Assert.Equal(status, answer.GetProperty("results")[0].GetProperty("status").GetInt32());
+    }
+
     [Fact]
     public async Task A_revoked_token_is_refused_at_once()
     {

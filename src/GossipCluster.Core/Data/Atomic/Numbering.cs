@@ -50,6 +50,7 @@ public sealed record Numbering(string Counter, string Into)
         var counted = await bucket.ReadDocument(counter, isDrafted: bucket.Rules.CountsInDrafts);
         var last = counted.IsEmpty ? 0 : DocumentText.IntegerOf(DocumentText.PartOf(counted, LastName.Span).Span);
         if (last is not (>= 0 and < long.MaxValue)) return (0, NoCounter());
+        if (!counted.IsEmpty && Expires(counter, bucket)) return (0, Expiring());
 
         var number = last.Value + 1;
         var document = await bucket.ReadDocument(key);
@@ -68,6 +69,10 @@ public sealed record Numbering(string Counter, string Into)
         var advanced = await bucket.Run(DataType.Document, counter, new Operation.Conditional(advance), context);
         return (number, advanced.Error);
     }
+
+    /// <summary>Removing the expiry would hide the mistake until a counter expires before its first number.</summary>
+    private static bool Expires(Key counter, BucketDraft bucket) =>
+        ValueReader.TimeOfEnd(bucket.Drafts.TreeOf(counter), bucket.Drafts.Table, bucket.Now) is not null;
 
     /// <summary>0 if the member has no number yet. Some serializers write numbers as strings.</summary>
     private static long? NumberIn(ReadOnlySpan<byte> member) =>
@@ -91,6 +96,11 @@ public sealed record Numbering(string Counter, string Into)
     private OperationError NoCounter() => new(
         OperationProblem.WrongKind,
         $"\"{Counter}\" is no counter: its member 'last' must be an integer from 0 to 2^63 - 2.",
+        DataType.Document);
+
+    private OperationError Expiring() => new(
+        OperationProblem.WrongKind,
+        $"The counter \"{Counter}\" expires, and would then give its numbers again. Put it with ttl=0.",
         DataType.Document);
 
     private OperationError Changed(long had, long next) => new(

@@ -125,6 +125,8 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         if (parsed is not { } given) return new BatchEntry(BadEntry);
         var target = TargetOf(given.Type, given.Bucket);
         if ((given.Read ? target.NoRead : target.NoWrite) is { } missing) return new BatchEntry(AccessRequirement.Refuse(missing));
+        if (given.AllowsDuplicates && AccessRequirement.MissingOf(caller, Access.Admin, given.Type, given.Bucket) is { } admin)
+            return new BatchEntry(AccessRequirement.Refuse(admin));
         if (target.Refusal is { } badTarget) return new BatchEntry(badTarget);
         if (!target.Place.Type.TryKey(given.Bucket, given.Key, out var key, out var badKey)) return new BatchEntry(Refusal.BadKey(badKey));
 
