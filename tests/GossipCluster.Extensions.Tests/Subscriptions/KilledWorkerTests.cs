@@ -15,7 +15,7 @@ public sealed class KilledWorkerTests : ApplicationTest
     // A plain bucket keeps a note of each delete for a while. Snapshots show it, so the records would not be needed.
     private const string Type = "atomic";
 
-    private static readonly string[] Histories =
+    private string[] _histories =
         [.. from first in "-a" from second in States from third in States select $"{first}{second}{third}"];
 
     private readonly List<string> _mistakes = [];
@@ -33,7 +33,7 @@ public sealed class KilledWorkerTests : ApplicationTest
         while (await RunAsync(step, isKilledThere)) step++;
 
         Assert.Empty(_mistakes);
-        Assert.True(step > 2 * Histories.Count(history => history[0] != history[1]), $"The worker had only {step} steps.");
+        Assert.True(step > 2 * _histories.Count(history => history[0] != history[1]), $"The worker had only {step} steps.");
     }
 
     [Theory]
@@ -47,6 +47,9 @@ public sealed class KilledWorkerTests : ApplicationTest
         LongTests.Require();
         await Node.Client.CreateAtomicTypeAsync(Type, "document", Cancel);
         _rules = new BrokenSubscriptionRules(mutant, new DocumentType(Node.Client, Type));
+
+        // With a missed creation or delete, its backlog would never end, and only a timeout would show that.
+        if (mutant == SubscriptionMutant.ScanBeforeWatch) _histories = ["aab", "aba"];
 
         var step = 1;
         while (_mistakes.Count == 0 && await RunAsync(step, isKilledThere)) step++;
@@ -123,13 +126,13 @@ public sealed class KilledWorkerTests : ApplicationTest
         _mistakes.AddRange(different);
     }
 
-    private static IEnumerable<string> EntriesAt(string bucket, int moment) =>
-        Histories.Where(history => history[moment] != '-').Select(history => $"{bucket}/{history}={history[moment]}");
+    private IEnumerable<string> EntriesAt(string bucket, int moment) =>
+        _histories.Where(history => history[moment] != '-').Select(history => $"{bucket}/{history}={history[moment]}");
 
     private async Task WriteAsync(string bucket, int moment)
     {
         var transaction = new DocumentType(Node.Client, Type).Transaction(bucket);
-        foreach (var history in Histories.Where(history => moment == 0 || history[moment] != history[moment - 1]))
+        foreach (var history in _histories.Where(history => moment == 0 || history[moment] != history[moment - 1]))
         {
             if (history[moment] == '-') transaction.Delete(history);
             else transaction.Put(history, new Note($"{history[moment]}"));
