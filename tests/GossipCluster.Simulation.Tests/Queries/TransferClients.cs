@@ -33,6 +33,11 @@ internal sealed class TransferClients(Random random, QueryMutant mutant = QueryM
 
     public TimeSpan SkewMax => TimeSpan.FromMilliseconds(200);
 
+    /// <summary>These clients make hundreds of items. With a round trip between regions for each, a sync would outlast the run.</summary>
+    public SimPlan Adapt(SimPlan plan) => plan is { Regions: > 1, Shard.Replication: { PartBytesMax: < 256 } replication }
+        ? plan with { Shard = plan.Shard with { Replication = replication with { PartBytesMax = 256 } } }
+        : plan;
+
     public void Send(Simulation world, string value)
     {
         if (_transfers.Count == 0) DeclareIndex(world);
