@@ -55,7 +55,7 @@ internal sealed class BackupJob(GossipClusterClient node, BackupFolder folder, B
         if (self.GetProperty("cluster").TextOf("id") == last.Cluster) return;
 
         var marker = await node.ReadJsonAsync(RestoreTarget.Marker, cancel: cancel);
-        var isRestoring = marker.Exists && marker.Value.GetArrayLength() > 0;
+        var isRestoring = (marker.Exists && marker.Value.GetArrayLength() > 0) || self.TryGetProperty("unfinished_restore", out _);
         if (!isRestoring && await HasKeysAsync(cancel)) return;
 
         throw new CommandException($"No backup was made, because this cluster {(isRestoring ? "has an unfinished restore" : "is empty")}, "

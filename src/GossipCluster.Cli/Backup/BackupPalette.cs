@@ -109,7 +109,7 @@ internal static class BackupPalette
         await using var chosen = await OpenAsync(run, folder, put is null ? BackupUse.Read : BackupUse.RestoreKeys, cancel);
         var chain = chosen.Chain;
         var scope = new KeyScope(run.TextOf(Type)!, run.TextOf(Bucket)!, run.TextOf(Key), run.TextOf(Prefix));
-        var keys = new ChosenKeys(folder, chain, scope);
+        var keys = new ChosenKeys(folder, chain, scope) { RenewsIdentities = chosen.IsForeign ?? !run.Has(Replace) };
         await keys.VerifyAsync(cancel);
 
         var hasKeys = false;

@@ -24,6 +24,9 @@ internal sealed class ChosenBackup(IReadOnlyList<BackupManifest> chain, IAsyncDi
     /// <summary>The backup and those that it builds on, the newest first.</summary>
     public IReadOnlyList<BackupManifest> Chain => chain;
 
+    /// <summary>For a restore of keys: true if another cluster has made it. Null if the token may not see that.</summary>
+    public bool? IsForeign { get; private init; }
+
     /// <summary>Finds the backup that the user means, and names all others that cannot be used.</summary>
     /// <exception cref="CommandException">It cannot be used, or a restore would have to guess the cluster.</exception>
     public static async Task<ChosenBackup> OpenAsync(CommandRun run, BackupFolder folder, BackupUse use, CancellationToken cancel)
@@ -41,11 +44,11 @@ internal sealed class ChosenBackup(IReadOnlyList<BackupManifest> chain, IAsyncDi
         if (!run.Has(Id) && catalog.All.LastOrDefault(backup => backup.Cluster != chain[0].Cluster) is { } other)
             run.Output.Progress($"Using {chain[0].Id} of cluster {chain[0].Cluster}. The last backup of another cluster is {other.Id}.");
 
-        if (use == BackupUse.RestoreKeys) await WarnOfOtherClusterAsync(run, chain[0], cancel);
+        var isForeign = use == BackupUse.RestoreKeys ? await WarnIfForeignAsync(run, chain[0], cancel) : null;
         var hold = await folder.Storage.HoldAsync(chain[0].Id, cancel);
         if (hold is null && use != BackupUse.Read)
             run.Output.Progress($"This command cannot write to {folder.Storage.Location}, so it cannot keep {chain[0].Id} from pruning.");
-        return new ChosenBackup(chain, hold);
+        return new ChosenBackup(chain, hold) { IsForeign = isForeign };
     }
 
     /// <summary>True unless one cluster has made all backups, or all that are recent.</summary>
@@ -81,14 +84,15 @@ internal sealed class ChosenBackup(IReadOnlyList<BackupManifest> chain, IAsyncDi
     private static string? NewestOf(BackupCatalog catalog, string cluster) =>
         catalog.Finished.LastOrDefault(entry => entry.Manifest is null || entry.Manifest.Cluster == cluster)?.Id;
 
-    private static async Task WarnOfOtherClusterAsync(CommandRun run, BackupManifest backup, CancellationToken cancel)
+    private static async Task<bool?> WarnIfForeignAsync(CommandRun run, BackupManifest backup, CancellationToken cancel)
     {
         var cluster = await ClusterOfAsync(run.Node, cancel);
-        if (cluster == backup.Cluster) return;
+        if (cluster == backup.Cluster) return false;
 
         run.Output.Progress(cluster is null
             ? $"Make sure that {run.Node.Nodes[0]} is the right cluster. To check that, the token needs the permission 'observe'."
             : $"Warning: {backup.Id} is not a backup of the cluster at {run.Node.Nodes[0]}.");
+        return cluster is null ? null : true;
     }
 
     /// <summary>Null if the token may not see the id.</summary>

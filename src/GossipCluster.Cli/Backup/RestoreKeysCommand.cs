@@ -32,6 +32,7 @@ internal static class RestoreKeysCommand
         var restore = new RestoreKeysRun(run.Node, folder, chain, scope, run.Output.Progress)
         {
             KeepsNew = run.Has(KeepNew),
+            IsForeign = chosen.IsForeign,
             CreatesOnly = run.Has(OnlyMissing),
         };
         return await Interruption.RunAsync(run.Output, () => restore.State, async stop =>

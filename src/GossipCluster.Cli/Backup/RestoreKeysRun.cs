@@ -23,6 +23,9 @@ internal sealed class RestoreKeysRun(
     /// <summary>True to change no key that exists.</summary>
     public bool CreatesOnly { get; init; }
 
+    /// <inheritdoc cref="ChosenBackup.IsForeign"/>
+    public bool? IsForeign { get; init; }
+
     /// <summary>What is done and what to do, if the run ends now; null before the first write.</summary>
     public string? State => _changed?.Total is not { } total ? null
         : $"At least {KeyProgress.KeysAre(_changed.Count, total)} restored. For the others, run it again with --backup {chain[0].Id}."
@@ -32,7 +35,8 @@ internal sealed class RestoreKeysRun(
     /// <summary>A limit is the only type that takes no decisions.</summary>
     private bool Decides => DatatypeInBackup() != "limit";
 
-    private ChosenKeys Chosen => field ??= new ChosenKeys(folder, chain, scope);
+    /// <summary>In doubt, a replaced document keeps its identity, or all waiting changes of devices would fail.</summary>
+    private ChosenKeys Chosen => field ??= new ChosenKeys(folder, chain, scope) { RenewsIdentities = IsForeign ?? CreatesOnly };
 
     private PresentKeys Present => field ??= new PresentKeys(node, scope, Decides, Times);
 

@@ -54,6 +54,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
         _hasBegun = true;
         var devices = new RestoredDevices(node, folder, chain, Times);
         await devices.PauseAsync(isTorn: torn > 0, cancel);
+        if (devices.Warning is { } warning) progress(warning);
 
         var schema = new RestoredSchema(node, chain[0], progress);
         var indexes = new IndexWait(node, Times, progress);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Hashing;
 using System.Net;
 using System.Text.Json;
 using GossipCluster.Cli.Writing;
@@ -20,28 +21,26 @@ internal sealed class RestoredDevices(GossipClusterClient node, BackupFolder fol
         .ToHashSet(StringComparer.Ordinal);
 
     private readonly ConcurrentDictionary<(string Type, string Bucket), bool> _hasRecords = [];
+
+    // Hashes of the names of marks. A device has a mark in each of its buckets, and counts once.
+    private readonly ConcurrentDictionary<ulong, bool> _devices = [];
     private string? _family;
     private bool _arePaused;
     private bool _takesRecords;
-    private long _count;
 
     /// <summary>How many devices the cluster knows from the backup.</summary>
-    public long Count => _count;
+    public long Count => _devices.Count;
 
-    /// <summary>What devices will do after the restore; null if no bucket can have any.</summary>
-    public string? Outlook
-    {
-        get
-        {
-            const string Reset = "Devices with offline copies stop syncing until their applications accept a reset, because";
-            if (_types.Count == 0) return null;
-            if (_family is null) return $"{Reset} this backup has no marks: it was made with version 0.5, or without a majority.";
-            if (!_takesRecords) return $"{Reset} this cluster is not new, or has nodes of version 0.5.";
+    /// <summary>Why devices will not send their changes again; null if they will, or if no bucket can have any.</summary>
+    public string? Warning => _types.Count == 0 || _takesRecords ? null
+        : "Devices with offline copies will stop syncing until their applications accept a reset, because " + (_family is null
+            ? "this backup has no marks: it was made with version 0.5, or without a majority."
+            : "this cluster is not new, or has nodes of version 0.5.");
 
-            return $"The backup knows {_count} {(_count == 1 ? "device" : "devices")}. At their next sync, devices send the changes "
-                + "that it lacks. Those of version 0.5 stop until their applications accept a reset.";
-        }
-    }
+    /// <summary>What devices do after the restore; null if no marks were restored.</summary>
+    public string? Outlook => _types.Count == 0 || !_takesRecords ? null
+        : $"The backup knows {Count} {(Count == 1 ? "device" : "devices")}. At their next sync, devices send the changes that it lacks. "
+            + "Those of version 0.5 stop until their applications accept a reset.";
 
     /// <summary>Call it before the first type is created. From then on, devices get 503, even if this process ends.</summary>
     /// <param name="isTorn">True if the backup may have a mark without the changes that it counts, or the reverse.</param>
@@ -76,7 +75,6 @@ internal sealed class RestoredDevices(GossipClusterClient node, BackupFolder fol
     {
         if (!_takesRecords || _types.Count == 0) return;
 
-        _count = 0;
         var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
         await Parallel.ForEachAsync(BackupReader.PartitionsOf(chain), options, WritePartitionAsync);
 
@@ -101,7 +99,7 @@ internal sealed class RestoredDevices(GossipClusterClient node, BackupFolder fol
                 _hasRecords[bucket.Key] = true;
             }
 
-            Interlocked.Add(ref _count, group.Count(one => one.IsMark));
+            foreach (var mark in group.Where(one => one.IsMark)) _devices[XxHash3.HashToUInt64(mark.Record)] = true;
         }
     }
 

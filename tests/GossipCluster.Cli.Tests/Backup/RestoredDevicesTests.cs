@@ -34,6 +34,7 @@ public sealed class RestoredDevicesTests : ClusterTest
         var node = await StartAsync();
         var till = await RegisterAsync(node, "north", "till");
         var stolen = await RegisterAsync(node, "north", "stolen");
+        await RegisterAsync(node, "catalogue", "till");
         await Parallel.ForAsync(0, 300, Cancel, async (number, _) => await RegisterAsync(node, "empty", $"reader-{number}"));
         await RunAsync(node, "put", "shops", "north", "large", $$"""{"text":"{{new string('x', 5000)}}"}""");
         var full = await RunAsync(node, [.. Create, .. key, "--output", "json"]);
@@ -54,6 +55,12 @@ public sealed class RestoredDevicesTests : ClusterTest
         Assert.Equal(MarkLost, await OutcomeAsync(node, stolen));
         Assert.Equal(300, (await node.Client.GetAsync("/types/shops/buckets/empty/devices", Cancel)).GetProperty("total").GetInt32());
         Assert.Equal(identities, await IdentitiesAsync(node));
+
+        // Single keys of the lost cluster come without marks, so no change that is sent again may count in them.
+        await RunAsync(node, "delete", "shops", "north", "totals");
+        await RunAsync(node, ["backup", "restore-keys", Folder, "shops", "north", "--all", "--only-missing", "--yes", .. key]);
+        var renewed = (await IdentitiesAsync(node)).Except(identities, StringComparer.Ordinal);
+        Assert.Matches("^totals .{7}[02468ace]$", Assert.Single(renewed));
     }
 
     [Fact]
