@@ -22,6 +22,21 @@ public sealed class RequestTimerTests
         Assert.Equal("Disk 65, Peers 7", Show(timer));
     }
 
+    [Fact]
+    public void A_request_that_has_waited_for_another_gets_its_causes_and_its_call()
+    {
+        var other = new RequestTimer(_clock) { Call = 7 };
+        other.Enter(TimeUse.Disk);
+        Pass(10);
+        var timer = new RequestTimer(_clock);
+        Pass(10);
+
+        timer.Follow(other);
+        timer.Enter(TimeUse.Run);
+
+        Assert.Equal(("Disk 10", 7UL), (Show(timer), timer.Call));
+    }
+
     [Theory]
     [InlineData(TimeUse.Disk, "Queue 700, Disk 20")]
     [InlineData(TimeUse.Run, "Run 720")]
