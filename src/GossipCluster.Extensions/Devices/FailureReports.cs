@@ -67,7 +67,7 @@ internal sealed partial class FailureReports(Func<OfflineFailure, CancellationTo
             try
             {
                 deadline.Token.ThrowIfCancellationRequested();
-                await handler(FailureOf(sender, device, sent), deadline.Token);
+                await handler(FailureOf(sender, device, sent), deadline.Token).WaitAsync(deadline.Token);
             }
             catch (Exception thrown) when (thrown is not OutOfMemoryException)
             {

@@ -47,7 +47,16 @@ internal sealed record SelectionPart(Search Search, Type? Class, IReadOnlyList<Q
     {
         var json = QuerySyntax.RequestOf(Search);
         if (Search.Where.IsTrue) json.Remove("where");
+        json["scalars"] = new JsonArray([.. ScalarPointers().Select(pointer => JsonValue.Create(pointer))]);
         return json;
+    }
+
+    /// <summary>A node would also match an element of an array there, which the class does not allow.</summary>
+    private IEnumerable<string> ScalarPointers()
+    {
+        var collections = Used.Where(member => member is { Collection: null, IsCollection: true }).Select(member => member.Subject.Pointer);
+        var compared = Search.Where.Tests().Concat(Search.Scope.Tests()).Where(test => test is not Condition.Missing);
+        return compared.Select(test => test.Subject.Pointer).Except([Subject.Key.Pointer, .. collections], StringComparer.Ordinal);
     }
 
     /// <summary>The condition of one nested member also has alternatives, but those test its parents.</summary>

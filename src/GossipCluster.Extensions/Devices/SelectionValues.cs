@@ -5,7 +5,7 @@ using GossipCluster.Client.Queries;
 
 namespace GossipCluster.Extensions.Devices;
 
-/// <summary>Replaces the variables of a condition with their values, and refuses those that are null or empty.</summary>
+/// <summary>Replaces the variables of a condition with their values, and refuses those that are null, empty or an exact time.</summary>
 /// <remarks>For a user without the claim, <c>job.Assignee == claim</c> would otherwise select all unassigned jobs.</remarks>
 internal sealed class SelectionValues : ExpressionVisitor
 {
@@ -20,6 +20,13 @@ internal sealed class SelectionValues : ExpressionVisitor
         if (node is LambdaExpression || node.Type.IsByRefLike || !CapturedValues.IsValue(node)) return base.Visit(node);
 
         var value = CapturedValues.Of(node);
+        if (IsUnrounded(value))
+        {
+            throw new NotSupportedException(
+                $"'{NameOf(node)}' is a time with seconds. The present time would give each request a new selection, and a large one "
+                + "would never sync. Round it to a day or an hour, as in DateTime.UtcNow.Date.");
+        }
+
         var hasBlank = value is IEnumerable and not string && CapturedValues.ElementsOf(value, node).Exists(IsBlank);
         if (!IsBlank(value) && !hasBlank) return Expression.Constant(value, node.Type);
 
@@ -63,6 +70,13 @@ internal sealed class SelectionValues : ExpressionVisitor
     }
 
     private static bool IsBlank(object? value) => value is null or "" || Guid.Empty.Equals(value);
+
+    private static bool IsUnrounded(object? value) => value switch
+    {
+        DateTime time => time != DateTime.MaxValue && time.Ticks % TimeSpan.TicksPerMinute != 0,
+        DateTimeOffset time => IsUnrounded(time.UtcDateTime),
+        _ => false,
+    };
 
     private static bool IsLiteral(Expression node) => node switch
     {

@@ -68,16 +68,19 @@ public sealed class FailureReportsTests : EndpointTest
     }
 
     [Fact]
-    public async Task A_slow_handler_is_cancelled()
+    public async Task A_slow_handler_is_cancelled_and_left_behind()
     {
+        var token = CancellationToken.None;
         await ListenAsync((_, cancel) =>
         {
             Clock.Advance(TimeSpan.FromSeconds(10));
-            return Task.Delay(Timeout.Infinite, cancel);
+            token = cancel;
+            return new TaskCompletionSource().Task;
         });
 
         var reply = await SyncAsync(Report(Refused));
 
+        Assert.True(token.IsCancellationRequested);
         Assert.Equal((200, null), (reply.Status, reply.Json["reports"]));
     }
 

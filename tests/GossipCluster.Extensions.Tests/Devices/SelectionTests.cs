@@ -151,6 +151,7 @@ public sealed class SelectionTests : EndpointTest
     [Theory]
     [InlineData("null")]
     [InlineData("[]")]
+    [InlineData("""{"writes":[{"scalars":["owner"]}]}""")]
     [InlineData("""{"read":[]}""")]
     [InlineData("""{"reads":null}""")]
     [InlineData("""{"reads":[],"reads":[{}]}""")]
@@ -196,6 +197,33 @@ public sealed class SelectionTests : EndpointTest
             """[{"key":"job/1","op":{"set":{"/assignee":"bob"}}}]"""));
 
         Assert.Equal(outcomes, string.Join(' ', reply.Outcomes));
+    }
+
+    [Fact]
+    public async Task A_device_cannot_give_a_document_a_second_owner_or_class()
+    {
+        await StartAsync();
+        Access = OfflineAccess.Write.Only(Of<Pay>(), Of<Job>(job => job.Assignee == "ann" && job.Crew.Contains("ann")), Of<Van>());
+
+        var reply = await SyncAsync(Upload(
+            await RegisterAsync(),
+            """[{"key":"job/1","op":{"set":{"/assignee":["ann","bob"]}}}]""",
+            """[{"key":"job/5","op":{"put":{"assignee":["ann","bob"],"crew":["ann"]}}}]""",
+            """[{"key":"van","op":{"set":{"/$type":["van","car"]}}}]""",
+            """[{"key":"job/1","op":{"append":{"/crew":["bob"]}}}]""",
+            """[{"key":"pay/1","op":{"set":{"/assignee":["ann","bob"]}}}]"""));
+
+        Assert.Equal(["forbidden", "forbidden", "forbidden", "applied", "applied"], reply.Outcomes);
+    }
+
+    [Fact]
+    public async Task A_time_must_be_rounded()
+    {
+        await StartAsync();
+        var now = new DateTimeOffset(2030, 1, 2, 3, 4, 5, TimeSpan.Zero);
+
+        await AssertUnavailableAsync(OfAnn.Where<Job>(job => job.Due < now.AddDays(7)), "Round it to a day or an hour");
+        Assert.Equal("job/1", await KeysAsync(OfAnn.Where<Job>(job => job.Due < now.UtcDateTime.Date.AddDays(7))));
     }
 
     [Fact]
@@ -278,6 +306,8 @@ public sealed class SelectionTests : EndpointTest
         public List<string> Crew { get; set; } = [];
 
         public int Rank { get; set; } = 5;
+
+        public DateTimeOffset Due { get; set; }
     }
 
     [KeyPrefix("pay/")]

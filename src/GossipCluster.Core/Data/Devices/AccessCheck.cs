@@ -17,6 +17,9 @@ internal sealed class AccessCheck(BucketDraft bucket, DeviceAccess access, Atomi
 
     private readonly Dictionary<Key, Place> _before = [];
 
+    /// <summary>By how many documents the change has enlarged what the device gets. <see cref="After"/> counts them.</summary>
+    public int AddedReadableCount { get; private set; }
+
     /// <summary>Runs before any step, so that no guard and no error depends on a foreign document.</summary>
     public async Sliced<ChangeRefusal?> Before(IEnumerable<Key> written)
     {
@@ -47,6 +50,11 @@ internal sealed class AccessCheck(BucketDraft bucket, DeviceAccess access, Atomi
                 return ChangeRefusal.About(key.Name, "forbidden", Outside);
             if (before is { IsWritable: true, IsReadable: false } && after.IsReadable)
                 return ChangeRefusal.About(key.Name, "forbidden", "has left the documents of this user, who cannot take it back");
+            if (access.Scalars.Any(scalar => scalar.GetsArray(before.Json, after.Json) && IsInPart(scalar.Part, key, after)))
+                return ChangeRefusal.About(key.Name, "forbidden", "would have an array in place of a value that decides who gets it");
+
+            if (after.IsReadable) AddedReadableCount++;
+            if (before.IsReadable) AddedReadableCount--;
         }
 
         return null;
@@ -76,14 +84,20 @@ internal sealed class AccessCheck(BucketDraft bucket, DeviceAccess access, Atomi
         return ChangeRefusal.About(key.Name, first.Operation.IfMatch is null ? "not-found" : "condition-failed", Unknown);
     }
 
+    private bool IsInPart(int part, Key key, Place place) =>
+        access.Writes?.Parts.ElementAtOrDefault(part)?.PositionOf(key.NameBytes, place.Json) is not null;
+
     private async Sliced<Place> PlaceOf(Key key)
     {
         var json = await bucket.ReadDocument(key);
         bucket.Work += json.Length;
         return json.IsEmpty
             ? default
-            : new Place(Exists: true, access.Reads?.Contains(key, json) ?? true, access.Writes?.Contains(key, json) ?? true);
+            : new Place(json, access.Reads?.Contains(key, json) ?? true, access.Writes?.Contains(key, json) ?? true);
     }
 
-    private readonly record struct Place(bool Exists, bool IsReadable, bool IsWritable);
+    private readonly record struct Place(ReadOnlyMemory<byte> Json, bool IsReadable, bool IsWritable)
+    {
+        public bool Exists => !Json.IsEmpty;
+    }
 }

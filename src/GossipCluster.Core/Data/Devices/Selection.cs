@@ -12,13 +12,18 @@ namespace GossipCluster.Core.Data.Devices;
 public sealed record DeviceAccess(Selection? Reads, Selection? Writes, bool MayHandOver)
 {
     internal static readonly Form<DeviceAccess> Form = Forms.Fields(
-        Forms.Optional(Selection.Form), Forms.Optional(Selection.Form), Forms.Flag,
-        (reads, writes, mayHandOver) => new DeviceAccess(reads, writes, mayHandOver), all => (all.Reads, all.Writes, all.MayHandOver));
+        Forms.Optional(Selection.Form), Forms.Optional(Selection.Form), Forms.Flag, Forms.ListOf(ScalarMember.Form, ScalarMember.CountMax),
+        (reads, writes, mayHandOver, scalars) => new DeviceAccess(reads, writes, mayHandOver) { Scalars = scalars },
+        all => (all.Reads, all.Writes, all.MayHandOver, all.Scalars));
 
     /// <summary>It reads and writes every document.</summary>
     public static DeviceAccess Whole { get; } = new(Reads: null, Writes: null, MayHandOver: false);
 
-    internal bool IsWhole => Reads is null && Writes is null;
+    /// <summary>The members that must keep a single value.</summary>
+    public IReadOnlyList<ScalarMember> Scalars { get; init; } = [];
+
+    /// <summary>True if it has no selection.</summary>
+    public bool IsWhole => Reads is null && Writes is null;
 }
 
 /// <summary>The documents of a bucket that match any of some searches (docs/design.md#0093).</summary>

@@ -85,8 +85,8 @@ internal sealed class Upload(BucketDraft bucket, DeviceRoster roster, SyncDevice
         var countBefore = keys.Count(drafts.HasValue);
 
         var error = await BatchRunner.ApplyAll(bucket, batch, replies: null);
-        var addedCount = keys.Count(drafts.HasValue) - countBefore;
         var refusal = error is not null ? access.RefusalOf(error) : await access.After();
+        var addedCount = request.Access.Reads is null ? keys.Count(drafts.HasValue) - countBefore : access.AddedReadableCount;
         refusal ??= addedCount > 0 && _documentCount + addedCount > bucket.SyncRules.Sizes.DocumentsMax ? BucketFull
             : batch.Grows && keys.Any(key => drafts.BytesOf(key) > Math.Max(ItemBytesMax, bytesBefore[key])) ? TooLarge
             : null;

@@ -27,7 +27,10 @@ internal static class AccessParser
             readParts = PartsOf(json, "reads");
             var reads = readParts is null ? null : Selection.Of(readParts, indexes);
             var writes = PartsOf(json, "writes") is { } writeParts ? Selection.Of(writeParts, indexes: null) : reads;
-            access = new DeviceAccess(reads, writes, MayHandOver: json.TryGetProperty("hand_over", out var flag) && flag.GetBoolean());
+            access = new DeviceAccess(reads, writes, MayHandOver: json.TryGetProperty("hand_over", out var flag) && flag.GetBoolean())
+            {
+                Scalars = ScalarsOf(json),
+            };
             return null;
         }
         catch (MissingIndexException missing)
@@ -74,10 +77,25 @@ internal static class AccessParser
 
     private static Search PartOf(JsonElement part)
     {
-        RequireOnly(part, "where", "scope", "defaults");
+        RequireOnly(part, "where", "scope", "defaults", "scalars");
         return new Search { Where = TextOf("where"), Scope = TextOf("scope"), Defaults = TextOf("defaults") };
 
         string? TextOf(string name) => part.TryGetProperty(name, out var value) ? value.GetRawText() : null;
+    }
+
+    private static List<ScalarMember> ScalarsOf(JsonElement access)
+    {
+        List<ScalarMember> scalars = [];
+        if (!access.TryGetProperty("writes", out var parts) && !access.TryGetProperty("reads", out parts)) return scalars;
+
+        foreach (var (position, part) in parts.EnumerateArray().Index())
+        {
+            if (part.TryGetProperty("scalars", out var paths))
+                scalars.AddRange(paths.EnumerateArray().Select(path => new ScalarMember(position, path.ToString())));
+        }
+
+        var areValid = scalars.Count <= ScalarMember.CountMax && scalars.TrueForAll(scalar => scalar.IsValid);
+        return areValid ? scalars : throw new FormatException($"'scalars' must list JSON pointers, at most {ScalarMember.CountMax}.");
     }
 
     private static void RequireOnly(JsonElement json, params string[] names)

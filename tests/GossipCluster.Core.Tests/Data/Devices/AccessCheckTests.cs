@@ -80,6 +80,24 @@ public sealed class AccessCheckTests
 
         Assert.Null(Try(Step("second", Put("{'owner':'ann'}"))));
         Assert.Equal("bucket-full", Try(Step("third", Put("{'owner':'ann'}")))?.Error);
+
+        _access = _access with { Writes = null };
+
+        Assert.Null(Try(Step("third", Put("{'owner':'bob'}"))));
+    }
+
+    [Fact]
+    public void A_single_value_cannot_become_an_array_but_a_stored_array_can_stay()
+    {
+        var nested = Selection.Of([new() { Where = """{"/team/lead":"ann"}""" }], indexes: null);
+        _access = new DeviceAccess(Reads: null, nested, MayHandOver: false) { Scalars = [new ScalarMember(0, "/team/lead")] };
+        _bucket.Put("shared", "{'team':{'lead':['ann','eve']}}");
+
+        Assert.Equal("forbidden", Try(Step("new", Put("{'team':{'lead':['ann','bob']}}")))?.Error);
+        Assert.Equal("forbidden", Try(Step("new", Put("{'team':[{'lead':'ann'},{'lead':'bob'}]}")))?.Error);
+        Assert.Equal("forbidden", Try(Step("shared", Put("{'team':{'lead':['ann','bob']}}")))?.Error);
+        Assert.Null(Try(Step("new", Put("{'team':{'lead':'ann'}}"))));
+        Assert.Null(Try(AddOne("shared")));
     }
 
     private static BatchStep Assign(string name, string owner) => Step(name, Edit("/owner", Set($"'{owner}'")));

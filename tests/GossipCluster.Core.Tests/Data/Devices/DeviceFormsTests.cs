@@ -98,10 +98,13 @@ public sealed class DeviceFormsTests
         var sync = new SyncDevice(Till, [change], [])
         {
             Mark = 6, Epoch = 8, Version = 2, History = new History(1, 2), Era = 3, Origin = 4, Have = [5],
-            Access = new DeviceAccess(Selection.Of([new Search { Where = "{}" }], indexes: null), Writes: null, MayHandOver: true),
+            Access = new DeviceAccess(Selection.Of([new Search { Where = "{}" }], indexes: null), Writes: null, MayHandOver: true)
+            {
+                Scalars = [new ScalarMember(2, "/a")],
+            },
         };
         var ofChange = $"{Wide(1)} 01 01 00 00 00 {Wide(2)} {Wide(3)} 01 {Wide(4)} {Wide(5)} 06 00 01 0161 07000000";
-        var ofAccess = "01 01 01 04246B6579 01 027B7D 00 00 00 00 00 00 00 00 01";
+        var ofAccess = "01 01 01 04246B6579 01 027B7D 00 00 00 00 00 00 00 00 01 01 02 022F61";
         var ofEras = $"{Wide(1)} {Wide(2)} {Wide(3)} {Wide(4)}";
         AssertForm(OperationForm, sync, $"F805 {OfName} 01 {ofChange} 00 01 {Wide(6)} 00 0108 00 64 02 {ofAccess} {ofEras} 01 {Wide(5)}");
         AssertForm(OperationForm, Operations[4], $"F806 {Wide(1)} 01 0565706F6368 020101");
