@@ -74,7 +74,7 @@ public sealed class Selection : IEquatable<Selection>
     public override bool Equals(object? obj) => Equals(obj as Selection);
 
     /// <inheritdoc/>
-    public override int GetHashCode() => Searches.Aggregate(0, HashCode.Combine);
+    public override int GetHashCode() => Searches.Aggregate(0, (hash, part) => unchecked((31 * hash) + part.GetHashCode()));
 
     /// <summary>False if the text is empty.</summary>
     internal bool Contains(Key key, ReadOnlyMemory<byte> json) => Parts.Any(part => part.PositionOf(key.NameBytes, json) is not null);

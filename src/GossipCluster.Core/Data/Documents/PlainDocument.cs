@@ -34,7 +34,8 @@ internal sealed class PlainDocument
         var writer = OfThread;
         writer._count = 0;
         writer._length = 0;
-        return writer.TryWriteObject(leaf, offset, leaf.Length, place: 1) ? new DocumentValue(writer._json[..writer._length]) : null;
+        var isPlain = writer.TryWriteObject(leaf, offset, leaf.Length, place: 1);
+        return isPlain ? new DocumentValue(writer._json.AsSpan(0, writer._length).ToArray()) : null;
     }
 
     private static int EndOfItemsBelow(ReadOnlySpan<byte> place, byte[] leaf, int start)

@@ -60,7 +60,7 @@ internal sealed class FleetOnShards(Random random) : IDecidingClients, IFleetSto
 
     public Replica? FindComplete(Key bucket)
     {
-        var writes = World.Oracles[0].Writes.Where(write => write.Key.Flat.StartsWith(bucket.BucketPrefix) && write.Items.Any());
+        var writes = World.Oracles[0].Writes.Where(write => write.Key.Flat.StartsWith(bucket.BucketPrefix) && write.Items.Length > 0);
         var dots = writes.Aggregate(DotSet.Empty, (all, write) => all.Union(write.Own));
         return Replicas.FirstOrDefault(replica => replica.HasAll(dots));
     }
