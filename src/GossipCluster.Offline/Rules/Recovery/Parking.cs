@@ -50,11 +50,18 @@ internal sealed class Parking(StoredBucket stored)
     public bool IsDue(Change parked)
     {
         var isBehindParked = parked.Behind?.Any(id => stored.Outbox.Find(id) is { IsParked: true }) == true;
-        return !isBehindParked && !stored.LacksBase(parked) && FirstStepsOf(parked).All(step => IsBack(step, parked));
+        if (isBehindParked && !CreatesForEarlier(parked)) return false;
+
+        return !stored.LacksBase(parked) && FirstStepsOf(parked).All(step => IsBack(step, parked));
     }
 
     private static IEnumerable<Step> FirstStepsOf(Change change) =>
         change.Steps.Where(step => !step.OnlyDefaults).DistinctBy(step => step.Key, StringComparer.Ordinal);
+
+    /// <summary>The repeat of a creation can come after an edit of its document. Each would then wait for the other.</summary>
+    private bool CreatesForEarlier(Change parked) => parked is { Repeats: not null, Creates: { } created } && stored.Outbox.Failed.Values
+        .TakeWhile(earlier => earlier.Id < parked.Id)
+        .Any(earlier => earlier.IsParked && earlier.Identities?.Intersect(created).Any(document => !stored.Exists(document.Key)) == true);
 
     private bool IsBack(Step step, Change parked)
     {

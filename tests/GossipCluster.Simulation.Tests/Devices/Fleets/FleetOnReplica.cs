@@ -14,6 +14,9 @@ internal sealed class FleetOnReplica : ISeededRun, IFleetStore
 {
     private const int Steps = 40;
 
+    // A snapshot must first be made, and then be resumed after its original has uploaded.
+    private const int StepsWithCopies = 56;
+
     private static readonly ReplicaId Proposer = new(NodeName.Of("a"), 2);
 
     private readonly Random _random;
@@ -40,7 +43,7 @@ internal sealed class FleetOnReplica : ISeededRun, IFleetStore
     public void Run()
     {
         var fleet = new Fleet(this, _random, _plan);
-        for (var step = 0; step < Steps; step++)
+        for (var step = 0; step < (_plan.HasCopies ? StepsWithCopies : Steps); step++)
         {
             fleet.Step();
             World.Advance(World.Delay(40));

@@ -43,6 +43,10 @@ public sealed class FleetTests
     public void Sales_count_once_in_long_histories_of_restores() =>
         Seeds.Run(Seeds.AreLong ? 400 : 80, [.. Common, Repeated, Forked], (seed, trace) => new FleetOnReplica(seed, trace: trace));
 
+    [Fact]
+    public void A_repeated_creation_does_not_wait_behind_an_edit_of_its_document() =>
+        Assert.Null(Xunit.Record.Exception(new FleetOnReplica(seed: 4_002_256).Run));
+
     [Theory]
     [MemberData(nameof(Mutants))]
     public void A_wrong_design_breaks_its_promise(FleetMutant mutant) =>

@@ -55,12 +55,14 @@ internal sealed partial class Till
         }
     }
 
-    /// <summary>If another copy has sent a change again, and the mark has dropped its outcome, only that copy can report it.</summary>
+    /// <summary>If another copy has sent a change again, and the mark or this file has dropped it, only that copy can report it.</summary>
     private void NoteDroppedOutcomes(Outcomes mark)
     {
         var dropped = Copy.Stored.Kept.From(0).Where(kept =>
             mark.MayHaveDropped(kept.Run, kept.Start) || mark.Runs.Any(run => run.Run == kept.Run && kept.Number <= run.Uncertain));
-        _givenUp.UnionWith(dropped.Select(kept => _sales[kept.Id]).Where(sale => sale.SendingFiles.Any(file => file != _fileNumber)));
+        var unkept = _sales.Keys.Where(id => id <= Copy.State.LastDropped?.Id);
+        var sales = dropped.Select(kept => kept.Id).Concat(unkept).Select(id => _sales[id]);
+        _givenUp.UnionWith(sales.Where(sale => sale.SendingFiles.Any(file => file != _fileNumber)));
     }
 
     private void CheckSaved(string key, Job old)
