@@ -97,6 +97,7 @@ public sealed class OfflineOptions
     /// <summary>An array that is null arrives as empty memory. So a key that was not found does not turn the encryption off.</summary>
     private static void RequireKey(ReadOnlyMemory<byte>? key, string name)
     {
+        if (key is { IsEmpty: true }) throw Invalid($"{name} is empty, or an array that is null. For no key, do not set it.");
         if (key is { } given && (given.Length != FileKey.Bytes || !given.Span.ContainsAnyExcept((byte)0)))
             throw Invalid($"{name} must have {FileKey.Bytes} random bytes, as from RandomNumberGenerator.GetBytes({FileKey.Bytes}).");
     }

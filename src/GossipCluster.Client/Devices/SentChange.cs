@@ -25,4 +25,5 @@ internal sealed record SentRepeat(Hex Id, Hex? Run = null, long? Number = null);
 
 /// <summary>A refused or uncertain change that a device reports to the application.</summary>
 internal sealed record SentFailure(
-    Hex Id, string Error, string Message = "", DateTimeOffset? MadeAt = null, RawJson? Operations = null, bool Repeated = false);
+    Hex Id, string Error, string Message = "", DateTimeOffset? MadeAt = null, RawJson? Operations = null, bool Repeated = false,
+    bool Parked = false);

@@ -46,6 +46,7 @@ internal sealed partial class FailureReports(Func<OfflineFailure, CancellationTo
         Error = sent.Error,
         Message = sent.Message,
         IsRepeated = sent.Repeated,
+        IsParked = sent.Parked,
         MadeAt = sent.MadeAt,
         Operations = sent.Operations is { } operations ? Encoding.UTF8.GetString(operations.Bytes.Span) : null,
         Steps = StepsOf(sent.Operations),

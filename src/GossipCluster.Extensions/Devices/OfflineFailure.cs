@@ -27,6 +27,9 @@ public sealed class OfflineFailure
     /// <summary>True if the device has already made another change in its place, for example to resolve a conflict.</summary>
     public bool IsRepeated { get; init; }
 
+    /// <summary>True if the device will repeat the change when a restored cluster has what it needs. Do not enter it by hand.</summary>
+    public bool IsParked { get; init; }
+
     /// <summary>When the change was made, by the device's clock. Null for a device of 0.5.</summary>
     public DateTimeOffset? MadeAt { get; init; }
 

@@ -103,6 +103,7 @@ internal static class RequestJson
         json.WriteString("made_at", report.MadeAt);
         WriteList(json, "operations", report.Steps, WriteStep);
         json.WriteBoolean("repeated", report.IsRepeated);
+        if (report.IsParked) json.WriteBoolean("parked", true);
         json.WriteEndObject();
     }
 

@@ -47,7 +47,7 @@ internal sealed record RepeatedChange(ulong Id, ulong Run = 0, long Number = 0);
 
 /// <summary>Tells the web application of a failed change. <paramref name="Place"/> is its id in the file, and is not sent.</summary>
 internal sealed record FailureReport(
-    long Place, ulong Id, Refusal Refusal, DateTimeOffset MadeAt, IReadOnlyList<Step> Steps, bool IsRepeated);
+    long Place, ulong Id, Refusal Refusal, DateTimeOffset MadeAt, IReadOnlyList<Step> Steps, bool IsRepeated, bool IsParked = false);
 
 /// <summary>The content of a range on the device: all its tags, or else their sum.</summary>
 internal sealed record RangeQuestion(string Prefix, ulong Sum, IReadOnlyList<ulong>? Tags);

@@ -35,12 +35,13 @@ internal sealed class FailureReports(Outbox outbox)
 
         var refusal = failed.Refusal ?? Refusal.Uncertain;
         Step[] steps = [.. failed.Steps.Where(step => !step.OnlyDefaults)];
-        write.Reports[failed.Id] = new FailureReport(failed.Id, failed.SharedId(), refusal, failed.MadeAt, steps, IsRepeated: false);
+        write.Reports[failed.Id] =
+            new FailureReport(failed.Id, failed.SharedId(), refusal, failed.MadeAt, steps, IsRepeated: false, failed.IsParked);
     }
 
     public void NoteRepeat(long id, BucketWrite write)
     {
-        if (_reports.TryGetValue(id, out var report)) write.Reports[id] = report with { IsRepeated = true };
+        if (_reports.TryGetValue(id, out var report)) write.Reports[id] = report with { IsRepeated = true, IsParked = false };
     }
 
     public List<FailureReport> Next()

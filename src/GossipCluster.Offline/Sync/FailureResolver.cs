@@ -61,12 +61,19 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
     {
         while (true)
         {
-            var groups = copy.Use(rules => new ConflictSearch(rules.Stored, HasHandler).Groups());
+            var groups = copy.Use(FindGroups);
             var ready = groups.FindAll(group => !group.MayGrow && !_declined.IsSupersetOf(IdsOf(group)));
             foreach (var group in ready.TakeWhile(_ => !cancel.IsCancellationRequested)) made.Add(TryResolve(group));
 
             if (!copy.Use(_ => ready.Exists(group => group.Rest.Count > 0 && !group.IsStillFailed))) return groups;
         }
+    }
+
+    private List<ConflictGroup> FindGroups(BucketCopy rules)
+    {
+        var search = new ConflictSearch(rules.Stored, HasHandler);
+        search.CloseAbandoned();
+        return search.Groups();
     }
 
     private Change? TryResolve(ConflictGroup group)

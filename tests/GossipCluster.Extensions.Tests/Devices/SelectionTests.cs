@@ -223,7 +223,7 @@ public sealed class SelectionTests : EndpointTest
         var now = new DateTimeOffset(2030, 1, 2, 3, 4, 5, TimeSpan.Zero);
 
         await AssertUnavailableAsync(OfAnn.Where<Job>(job => job.Due < now.AddDays(7)), "Round it to a day or an hour");
-        Assert.Equal("job/1", await KeysAsync(OfAnn.Where<Job>(job => job.Due < now.UtcDateTime.Date.AddDays(7))));
+        Assert.Equal("job/1", await KeysAsync(OfAnn.Where<Job>(job => job.Due < new DateTimeOffset(now.Date, TimeSpan.Zero))));
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using GossipCluster.Extensions;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Tests.Rules.Recovery;
 using GossipCluster.Tests;
 
 namespace GossipCluster.Offline.Tests.Rules;
@@ -86,6 +87,23 @@ public sealed class FailureReportsTests : DeviceTest
         await shop.SyncAsync(Cancel);
 
         Assert.True(Assert.Single(_told) is { Error: "guard-failed", IsRepeated: true });
+    }
+
+    [Fact]
+    public async Task A_change_that_waits_for_another_device_is_reported_as_parked()
+    {
+        var backups = new ReplayedCluster(Link.InnerHandler!);
+        Link.InnerHandler = backups;
+        var ann = await StartAsync("ann");
+        await ann.CreateAsync("order", new Order(), Cancel);
+        await ann.SyncAsync(Cancel);
+        var bob = await StartSyncedAsync("bob");
+        await bob.EditAsync<Order>("order", order => order.Paid = true, cancel: Cancel);
+        await backups.RestoreAsync([]);
+
+        await bob.SyncAsync(Cancel);
+
+        Assert.True(Assert.Single(_told) is { IsParked: true, IsRepeated: false });
     }
 
     private async Task<OfflineBucket> FailAsync(string note)

@@ -12,6 +12,21 @@ internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> has
 
     private readonly DocumentIdentities _identities = new(stored);
 
+    /// <summary>Ends the attempts at conflicts whose documents have gone. The copy must be up to date.</summary>
+    /// <remarks>Somebody may enter that work by hand after its report. It must not count again if a document returns.</remarks>
+    public void CloseAbandoned()
+    {
+        var write = new BucketWrite(stored.State);
+        foreach (var change in stored.Outbox.Failed.Values.Where(change => change is { IsParked: false, Attempts: < Change.AttemptsMax }))
+        {
+            var isConflict = change.Refusal?.Error is Problem.GuardFailed or Problem.DocumentMismatch;
+            if (isConflict && change.Identities?.Keys.All(stored.Exists) == false)
+                write.Changes[change.Id] = change with { Attempts = Change.AttemptsMax };
+        }
+
+        stored.Commit(write);
+    }
+
     /// <summary>Changes are in one group if they write the same document of such a class, or if one builds on the other.</summary>
     public List<ConflictGroup> Groups()
     {
@@ -82,8 +97,7 @@ internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> has
         if (error == Refusal.FollowsRefused.Error) return change.Keys().All(key => !stored.Exists(key) || MayBeSame(change, key));
         if (!change.Keys().All(key => MayBeSame(change, key))) return false;
 
-        var hasReturnedToSelection = error == Problem.NotFound && change.Identities is not null;
-        return hasReturnedToSelection || error is Problem.GuardFailed or Problem.DocumentMismatch;
+        return error is Problem.GuardFailed or Problem.DocumentMismatch;
     }
 
     private bool MayBeSame(Change change, string key) =>

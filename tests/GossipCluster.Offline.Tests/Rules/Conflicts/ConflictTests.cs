@@ -247,21 +247,24 @@ public sealed class ConflictTests : JobTest
         Assert.Equal("2x", (await SyncAsync()).Checklist());
     }
 
-    [Fact]
-    public async Task Work_on_a_document_that_has_left_the_selection_is_kept_until_it_returns()
+    [Theory]
+    [InlineData("other", "not-found")]
+    [InlineData("job", "guard-failed")]
+    public async Task Work_on_a_document_that_has_left_is_kept_and_does_not_count_by_itself_if_that_returns(string writable, string error)
     {
         await BeginAsync();
         Bob.OnConflict<Job>(AddUp);
         await EditAsync(Bob, job => job.Stock -= 2);
-        Access = OfflineAccess.Write.Only(OfflineSelection.OfKey("other"));
+        await EditAsync(Ann, job => job.Stock -= 1);
+        await Ann.SyncAsync(Cancel);
+        Access = OfflineAccess.Write.Only(OfflineSelection.OfKey("other")).Writing(OfflineSelection.OfKey(writable));
         await Bob.SyncAsync(Cancel);
         var versions = await Assert.Single(Bob.FailedChanges()).ReadAsync<Job>("job", Cancel);
         Assert.True(versions is { Start.Stock: 10, Mine.Stock: 8, Present: null });
 
         Access = OfflineAccess.Write;
-        await EditAsync(Ann, job => job.Stock -= 1);
-
-        Assert.Equal(7, (await SyncAsync()).Stock);
+        Assert.Equal(9, (await SyncAsync()).Stock);
+        Assert.Equal([error], ErrorsOfBob);
     }
 
     [Fact]
