@@ -10,20 +10,20 @@ public sealed class OfflineTests
     private static readonly Dictionary<OfflineMutant, (Promise Broken, int Seed)> Known = new()
     {
         [OfflineMutant.OneNumber] = (AppliedOrReported, 3),
-        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 13),
-        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 10),
+        [OfflineMutant.RunsDroppedSilently] = (AppliedOnce, 17),
+        [OfflineMutant.MarkIsSecondWrite] = (AppliedOnce, 12),
         [OfflineMutant.RefusalsNotStored] = (AppliedOrReported, 0),
         [OfflineMutant.LeavesAtAcknowledgement] = (ShownOnce, 3),
-        [OfflineMutant.DownloadsWithoutMark] = (MarksAreComplete, 19),
-        [OfflineMutant.AnyMark] = (AppliedOnce, 26),
-        [OfflineMutant.AnyEpoch] = (ResetsAreTold, 34),
-        [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 3),
-        [OfflineMutant.EditsCreate] = (StaysDeleted, 5),
+        [OfflineMutant.DownloadsWithoutMark] = (MarksAreComplete, 20),
+        [OfflineMutant.AnyMark] = (AppliedOnce, 131),
+        [OfflineMutant.AnyEpoch] = (ResetsAreTold, 42),
+        [OfflineMutant.IgnoresRefusedCreation] = (CreationsComeFirst, 17),
+        [OfflineMutant.EditsCreate] = (StaysDeleted, 7),
         [OfflineMutant.TagsIgnoreDrafts] = (ShownOnce, 0),
         [OfflineMutant.NoRollBack] = (OnlyOperations, 3),
-        [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 0),
+        [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 5),
         [OfflineMutant.FailuresInMemory] = (AppliedOrReported, 6),
-        [OfflineMutant.DeletesNotSent] = (CopiesAreEqual, 2),
+        [OfflineMutant.DeletesNotSent] = (CopiesAreEqual, 5),
         [OfflineMutant.NeverWakes] = (WaitsEnd, 0),
     };
 
@@ -43,12 +43,12 @@ public sealed class OfflineTests
 
     [Fact]
     public void A_reply_can_lack_an_outcome_if_the_mark_is_a_second_write() =>
-        Seeds.AssertAny(known: 14, seed => Seeds.Shows(RunOf(seed, OfflineMutant.MarkIsSecondWrite), MarksAreComplete.Name));
+        Seeds.AssertAny(known: 29, seed => Seeds.Shows(RunOf(seed, OfflineMutant.MarkIsSecondWrite), MarksAreComplete.Name));
 
     /// <summary>The runs are short. This shows that their faults still reach the rules of consensus.</summary>
     [Theory]
-    [InlineData(DecidingMutant.NoRecovery, 143)]
-    [InlineData(DecidingMutant.NoCatchUp, 17)]
+    [InlineData(DecidingMutant.NoRecovery, 194)]
+    [InlineData(DecidingMutant.NoCatchUp, 273)]
     public void Devices_notice_a_broken_rule_of_decisions(DecidingMutant mutant, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(RunOf(seed, deciding: mutant), DecidingRun.Noticed));
 
