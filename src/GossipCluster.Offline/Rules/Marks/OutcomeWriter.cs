@@ -25,6 +25,9 @@ internal sealed class OutcomeWriter(StoredBucket stored, BucketWrite write, Func
     public void Begin(IEnumerable<Change> changes, Outcomes outcomes, bool isRecentComplete) =>
         _lines.LookUpLostPlaces(changes.Concat(stored.Outbox.Failed.Values), outcomes, isRecentComplete);
 
+    /// <summary>Keeps the repeats of a change from counting by themselves, because the change may have been applied.</summary>
+    public void DoubtRepeatsOf(RepeatedChange first) => _lines.Doubt(first);
+
     public void Take(Change unprocessed, MarkReading mark)
     {
         var verdict = mark.VerdictOf(unprocessed);

@@ -34,6 +34,8 @@ internal sealed class RepeatLines
         }
     }
 
+    public void Doubt(RepeatedChange first) => _doubted.Add(first.Id);
+
     /// <summary>Returns the same instance if its line is not affected.</summary>
     public Change Correct(Change change)
     {

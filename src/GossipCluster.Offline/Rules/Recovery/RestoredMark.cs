@@ -53,6 +53,8 @@ internal sealed class RestoredMark
         }
 
         outcomes.Begin(_changes, _outcomes, IsRecentComplete);
+        foreach (var first in UnconfirmedRefusals()) outcomes.DoubtRepeatsOf(first);
+
         var order = new WriteOrder();
         foreach (var change in _changes.Where(change => change.State == ChangeState.Waiting || !IsUnchanged(change)))
         {
@@ -64,6 +66,22 @@ internal sealed class RestoredMark
             };
             _stored.Requeue(queued, write);
             outcomes.Take(queued, _mark);
+        }
+    }
+
+    /// <summary>The refused changes that can be repeated, although another era or another copy of the file may have applied them.</summary>
+    private IEnumerable<RepeatedChange> UnconfirmedRefusals()
+    {
+        var keptById = _changes.ToLookup(change => change.SharedId());
+        var repeatable = _changes.Where(change => change.Repeats is not null).Concat(_stored.Outbox.Failed.Values);
+        return repeatable.Select(change => change.FirstOfLine()).Where(first => first.Number > 0 && MayBeApplied(first));
+
+        bool MayBeApplied(RepeatedChange first)
+        {
+            if (keptById[first.Id].FirstOrDefault() is { } kept) return _mark.VerdictOf(kept) == Verdict.Forgotten;
+
+            var place = new Change(Id: 0, first.Run, Start: 1, first.Number, MadeAt: default, Steps: [], Follows: []);
+            return _mark.VerdictOf(place) is Verdict.Applied or Verdict.Forgotten;
         }
     }
 

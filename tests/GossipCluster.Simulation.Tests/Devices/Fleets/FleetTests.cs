@@ -48,6 +48,12 @@ public sealed class FleetTests
         Assert.Null(Xunit.Record.Exception(new FleetOnReplica(seed: 4_002_256).Run));
 
     [Theory]
+    [InlineData(4_040_421)]
+    [InlineData(4_052_661)]
+    public void A_repeat_waits_for_a_person_if_a_restored_mark_may_have_its_first_change(int seed) =>
+        Assert.Null(Xunit.Record.Exception(new FleetOnReplica(seed).Run));
+
+    [Theory]
     [MemberData(nameof(Mutants))]
     public void A_wrong_design_breaks_its_promise(FleetMutant mutant) =>
         Seeds.AssertAny(Known[mutant].Seed, seed => Seeds.Shows(new FleetOnReplica(seed, mutant), Known[mutant].Broken.Name));
