@@ -7,7 +7,7 @@ namespace GossipCluster.EndToEnd.Tests.Membership;
 /// <summary>A cluster whose members have too little memory for the data of a dead one.</summary>
 public sealed class FullRingSpec : ClusterTest
 {
-    private const int Values = 232;
+    private const int Values = 216;
     private const int ValueBytes = 500_000;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
