@@ -23,6 +23,15 @@ public enum Capability : byte
 
     /// <summary>Stores the identities of documents, and serves selections and version 2 of the protocol for devices.</summary>
     Selections = 39,
+
+    /// <summary>Keeps the consumer groups and the counts of a stream.</summary>
+    ConsumerGroups = 40,
+
+    /// <summary>Has the commands on bits, and reads strings that are stored in chunks.</summary>
+    Bitmaps = 41,
+
+    /// <summary>Reports what commands do to their keys, and has sharded channels.</summary>
+    KeyEvents = 42,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -38,7 +47,8 @@ public readonly record struct Capabilities(ulong Bits)
         "joined-acks", "redis", "eviction", "reused-ids", "expiry-in-all-types", "sold-out", "joined-copies", "regions",
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
-        "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections",
+        "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections", "consumer-groups",
+        "bitmaps", "key-events",
     ];
 
     /// <summary>All capabilities of this version.</summary>
