@@ -27,6 +27,13 @@ using GossipCluster.Benchmarks.Offline;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- devices --help            time until waiting devices see a change
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- selections --help         devices that each have a part of one bucket
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-postgres --help    documents and queries beside PostgreSQL
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-valkey --help      consumer groups, bitmaps and places
+if (args is ["beside-valkey", .. var besideValkey])
+{
+    Environment.ExitCode = await GossipCluster.Benchmarks.BesideValkey.ValkeyBenchmark.RunAsync(besideValkey);
+    return;
+}
+
 if (args is ["beside-postgres", .. var besidePostgres])
 {
     Environment.ExitCode = await GossipCluster.Benchmarks.BesidePostgres.PostgresBenchmark.RunAsync(besidePostgres);
