@@ -2,6 +2,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace GossipCluster.Offline.Tests.Sync;
 
@@ -26,6 +28,20 @@ public abstract class NetworkTest : DeviceTest
         var router = new Router(new Uri(Url).Port);
         Http.BaseAddress = new UriBuilder(Url) { Port = router.Port }.Uri;
         return router;
+    }
+
+    /// <summary>Has the client "office", with the handlers of an Aspire application.</summary>
+    private protected ServiceProvider AspireServices()
+    {
+        var configuration = new ConfigurationManager { ["services:office:https:0"] = Http.BaseAddress!.ToString() };
+        var services = new ServiceCollection().AddSingleton<IConfiguration>(configuration);
+        services.AddServiceDiscoveryCore().AddConfigurationServiceEndpointProvider();
+
+        var client = services.AddHttpClient("office", http => http.BaseAddress = new Uri("https+http://office"));
+        client.ConfigurePrimaryHttpMessageHandler(() => Trusting(new SocketsHttpHandler()));
+        client.AddStandardResilienceHandler();
+        client.AddServiceDiscovery();
+        return services.BuildServiceProvider();
     }
 
     private static X509Certificate2 CreateCertificate()

@@ -3,7 +3,6 @@ using GossipCluster.Client;
 using GossipCluster.MultiNode.TestKit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -117,18 +116,5 @@ public sealed class SyncEndpointTests : NetworkTest
 
         if (fails) Assert.Contains($"to {Url}/sync. ", Assert.IsType<GossipClusterException>(failed).Message, StringComparison.Ordinal);
         else Assert.Null(failed);
-    }
-
-    private ServiceProvider AspireServices()
-    {
-        var configuration = new ConfigurationManager { ["services:office:https:0"] = Http.BaseAddress!.ToString() };
-        var services = new ServiceCollection().AddSingleton<IConfiguration>(configuration);
-        services.AddServiceDiscoveryCore().AddConfigurationServiceEndpointProvider();
-
-        var client = services.AddHttpClient("office", http => http.BaseAddress = new Uri("https+http://office"));
-        client.ConfigurePrimaryHttpMessageHandler(() => Trusting(new SocketsHttpHandler()));
-        client.AddStandardResilienceHandler();
-        client.AddServiceDiscovery();
-        return services.BuildServiceProvider();
     }
 }

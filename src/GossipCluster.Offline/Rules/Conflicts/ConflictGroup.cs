@@ -72,7 +72,7 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
     private bool IsOvertaken(string key) =>
         changes.Any(change => change.StepsOn(key).Any(step => new RefusedWrite(step, OverwrittenAfter(change, key)).IsOvertaken));
 
-    /// <summary>Only one device takes an element. What a change has counted or stored for that must not take effect without it.</summary>
+    /// <summary>Only one device takes an element. The other steps of a change that takes one must not take effect without it.</summary>
     private bool TakesGoneElement(string key)
     {
         var document = stored.ViewOf(key)?.DeepClone().AsObject();
