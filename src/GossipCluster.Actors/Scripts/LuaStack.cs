@@ -72,7 +72,7 @@ internal struct LuaStack
             case Bulk bulk: Push(bulk.Bytes.Span); break;
             case Whole whole: lua_pushnumber(_state, whole.Value); break;
             case Real real when isResp3: lua_pushnumber(_state, real.Value); break;
-            case Real real: Push(Encoding.ASCII.GetBytes(RedisText.Format(real.Value))); break;
+            case Real real: Push(Encoding.ASCII.GetBytes(real.Text)); break;
             case Absent when isResp3: lua_pushnil(_state); break;
             case Absent: lua_pushboolean(_state, 0); break;
             case Aggregate many: Push(many.Items, isResp3 ? many.Shape : ReplyShape.List, isResp3); break;

@@ -42,8 +42,13 @@ internal static class AtomicCommands
     }
 
     /// <summary>A command that adds data is refused alone. Otherwise it would take the others of its pipeline with it.</summary>
-    private static CommandPlan PlanOf(RedisConnection client, BucketCommand command, Arguments args) =>
-        command.Grows && client.Server.Memory.IsShort ? throw client.Server.Memory.Refusal() : CommandPlan.Of(KeyCall.Atomic(args.Words));
+    private static CommandPlan PlanOf(RedisConnection client, BucketCommand command, Arguments args)
+    {
+        if (command.Grows && client.Server.Memory.IsShort) throw client.Server.Memory.Refusal();
+
+        var words = client.FirstDatabase == 0 ? args.Words : DatabaseNumbers.FromAtomicPort(command.Name, args.Words);
+        return CommandPlan.Of(KeyCall.Atomic(words));
+    }
 
     private static ValueTask<long> CountAsync(RedisConnection client) =>
         PagesAsync(client, client.Bucket, "SCAN").Select(page => (long)page.Count).SumAsync();

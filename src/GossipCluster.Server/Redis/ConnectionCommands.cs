@@ -33,7 +33,7 @@ internal static class ConnectionCommands
             with { FollowsKeys = true },
         RedisCommand.Local(
             "COMMAND", -1, Command,
-            difference: "Supports only `COUNT`, `LIST` and `INFO`. `INFO` reports no flags, and `DOCS` returns an empty reply.")
+            difference: "Supports only `COUNT`, `INFO` without flags, and `LIST` without `ACLCAT`. `DOCS` returns an empty reply.")
             with { FollowsKeys = true },
         InfoCommand.Command,
         RedisCommand.Local("ROLE", 1, (_, _) => Many([Of("master"), Of(0), Many([])]), difference: "Every node is a master.")
@@ -119,10 +119,7 @@ internal static class ConnectionCommands
 
     private static RedisReply Select(RedisConnection client, Arguments args)
     {
-        var number = args.NextInteger();
-        if (number < 0 || number >= client.DatabaseCount) throw new RedisCommandException("ERR DB index is out of range");
-
-        client.Select((int)number);
+        client.Select(Core.Data.Atomic.DatabaseNumbers.Read(args, client.DatabaseCount));
         return Ok;
     }
 
@@ -166,7 +163,7 @@ internal static class ConnectionCommands
     private static RedisReply Command(FrozenDictionary<string, RedisCommand> all, Arguments args) => SubcommandOf(args) switch
     {
         "COUNT" => Of(all.Count),
-        "LIST" => Many(all.Keys.Select(name => Of(name.ToLowerInvariant()))),
+        "LIST" => Many(all.Keys.Where(ReadFilter(args)).Select(name => Of(name.ToLowerInvariant()))),
         "DOCS" => Many([], ReplyShape.Map),
         "INFO" when args.Left == 0 => Many(all.Values.Select(Describe)),
         "INFO" => Describe(all, args.Rest()),
@@ -182,6 +179,23 @@ internal static class ConnectionCommands
 
     private static RedisReply Describe(RedisCommand command) =>
         Many([Of(command.Name.ToLowerInvariant()), Of(command.Arity), Many([]), Of(command.Keys.First), Of(command.Keys.Last), Of(command.Keys.Step), Many([]), Many([]), Many([]), Many([])]);
+
+    /// <summary>Reads which names COMMAND LIST returns. No command comes from a module.</summary>
+    private static Func<string, bool> ReadFilter(Arguments args)
+    {
+        if (args.Left == 0) return _ => true;
+        if (args.Left != 3 || !args.Take("FILTERBY")) throw RedisCommandException.Syntax;
+
+        var kind = args.NextWord();
+        var pattern = new Glob(RedisText.WordOf(args.NextWord()));
+        return kind switch
+        {
+            "PATTERN" => name => pattern.Matches(RedisText.WordOf(name).Span),
+            "MODULE" => _ => false,
+            "ACLCAT" => throw new RedisCommandException("ERR COMMAND is refused with ACLCAT. Tokens have no categories of commands."),
+            _ => throw RedisCommandException.Syntax,
+        };
+    }
 
     private static string SubcommandOf(Arguments args) => args.Left == 0 ? "INFO" : args.NextWord();
 

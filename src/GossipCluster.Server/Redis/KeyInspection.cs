@@ -24,7 +24,8 @@ internal static class KeyInspection
         },
 
         // Newer versions of redis-cli send this before they scan, and stop at an error.
-        RedisCommand.Local("READONLY", 1, (_, _) => RedisReply.Ok, difference: "Has no effect, because every node serves reads."),
+        RedisCommand.Local("READONLY", 1, (_, _) => RedisReply.Ok, difference: "Has no effect, because every node serves reads.")
+            with { FollowsKeys = true },
     ];
 
     private static CommandPlan Memory(RedisConnection client, Arguments args)

@@ -18,14 +18,14 @@ internal static class MultiKeyCommands
     private static RedisCommand Of(PlannedCommand command) => new(command.Name, command.Arity, command.Difference)
     {
         Keys = command.Keys,
-        Plan = command.Stores ? null : args => CommandPlan.Of(command.Plan(args)),
+        Plan = args => command.Plan(args) is { Then: null } plan ? CommandPlan.Of(plan) : throw Transaction.Refusal(command.Name),
         Run = command.Stores ? (client, args) => StoreAsync(client, command.Plan(args)) : null,
     };
 
     private static async ValueTask<RedisReply?> StoreAsync(RedisConnection client, KeyPlan read)
     {
         var result = await client.RunAsync(CommandPlan.Of(read));
-        return await client.RunAsync(CommandPlan.Of(read.Then!(result)));
+        return read.Then is null ? result : await client.RunAsync(CommandPlan.Of(read.Then(result)));
     }
 
     private static CommandPlan SetIfMissing(Arguments args) => args.Pairs().ToArray() is [var (key, value)]

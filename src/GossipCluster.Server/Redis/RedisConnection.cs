@@ -303,13 +303,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
         if (Transaction is not null && command is { HasPlan: false, FollowsKeys: false }
             && !command.AlsoRuns.HasFlag(ClientState.InTransaction))
-            throw RefusedInTransaction(command);
-    }
-
-    private static RedisCommandException RefusedInTransaction(RedisCommand command)
-    {
-        var remedy = AtomicCommands.All[command.Name].HasPlan ? $" {ScriptRefusals.Remedy}" : string.Empty;
-        return new($"ERR {command.Name} is refused in a transaction. Send it before MULTI or after EXEC.{remedy}");
+            throw Transaction.Refusal(command.Name);
     }
 
     private async ValueTask RunAloneAsync(RedisCommand command, Arguments args, CommandTotals totals)

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Node.Redis;
 
-/// <summary>The commands of Redis 7.0 that this store does not have, and what to do instead.</summary>
+/// <summary>The commands of Redis 7.0 and its modules that this store does not have, and what to do instead.</summary>
 internal static class RefusedCommands
 {
     private const string UseImport = "To copy the keys of a Redis server, use gossip import redis.";
@@ -14,14 +14,16 @@ internal static class RefusedCommands
         ("MOVE SWAPDB", "A change of two databases cannot be atomic. Write the new key, then delete the old one."),
         ("XREADGROUP XACK XCLAIM XAUTOCLAIM XGROUP XPENDING", "Streams have no consumer groups. Use XREAD, or BLMOVE on a list."),
         ("SETBIT GETBIT BITCOUNT BITPOS BITOP BITFIELD BITFIELD_RO", "Concurrent writes to different bits would overwrite each other. Use a set or a hash."),
-        ("GEOADD GEODIST GEOHASH GEOPOS GEOSEARCH GEOSEARCHSTORE GEORADIUS GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO", "There is no geospatial index. Use a sorted set with geohashes as scores."),
         ("LCS RANDOMKEY", "Read the values, and compute the result in your application."),
         ("SPUBLISH SSUBSCRIBE SUNSUBSCRIBE", "Every message reaches all nodes. Use PUBLISH and SUBSCRIBE."),
-        ("SAVE BGSAVE BGREWRITEAOF LASTSAVE DUMP MIGRATE", "Every write is on disk before its reply. To copy data, use gossip backup."),
+        ("SAVE BGSAVE BGREWRITEAOF LASTSAVE", "Every write is on disk before its reply. To copy data, use gossip backup."),
+        ("DUMP MIGRATE", "A node cannot write the internal format of Redis. To copy data, use gossip export or gossip backup."),
         ("RESTORE RESTORE-ASKING", $"A node cannot read the format of DUMP. {UseImport}"),
         ("REPLICAOF SLAVEOF", $"A node cannot be a replica of Redis. {UseImport}"),
         ("CLUSTER SENTINEL ASKING READWRITE REPLCONF SYNC PSYNC FAILOVER",
             "Every node serves every key. Connect as to a single server, and manage nodes with gossip cluster."),
+        ("JSON.*", "A Redis key cannot hold a document. Use the JSON documents of the HTTP API, or store the text with SET."),
+        ("FT.*", "Redis keys have no indexes, and there is no full-text search. Use documents and queries of the HTTP API."),
         ("ACL", "Use gossip token."),
         ("DEBUG LATENCY MONITOR MODULE SHUTDOWN LOLWUT PFDEBUG PFSELFTEST",
             "It is about the internals of Redis. Use gossip top, /metrics or gossip doctor."),
@@ -29,6 +31,7 @@ internal static class RefusedCommands
 
     /// <summary>Why the database of a client does not have a command; null if Redis does not have it either.</summary>
     public static string? ReasonFor(string name) => Reasons.GetValueOrDefault(name)
+        ?? (name.Split('.') is [var module, _, ..] ? Reasons.GetValueOrDefault($"{module}.*") : null)
         ?? (AtomicCommands.All.ContainsKey(name) && !RedisCommand.All.ContainsKey(name)
             ? $"All nodes would have to apply the writes to its keys in the same order. {ScriptRefusals.Remedy}"
             : null);

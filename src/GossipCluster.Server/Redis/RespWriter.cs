@@ -15,8 +15,8 @@ internal readonly struct RespWriter(ReplyBytes output, bool isResp3)
             case RedisReply.Status status: Line('+', status.Text); break;
             case RedisReply.Failure failure: Line('-', failure.Text); break;
             case RedisReply.Whole whole: Line(':', whole.Value); break;
-            case RedisReply.Real real when isResp3: Line(',', RedisText.Format(real.Value)); break;
-            case RedisReply.Real real: Write(RedisReply.Of(RedisText.Format(real.Value))); break;
+            case RedisReply.Real real when isResp3: Line(',', real.Text); break;
+            case RedisReply.Real real: Write(RedisReply.Of(real.Text)); break;
             case RedisReply.Absent when isResp3: Line('_', string.Empty); break;
             case RedisReply.Absent absent: Line(absent.IsArray ? '*' : '$', -1); break;
             case RedisReply.Aggregate { Shape: ReplyShape.MapOfPairs } pairs when isResp3: Write(pairs.InResp3); break;

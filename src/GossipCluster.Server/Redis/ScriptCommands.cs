@@ -9,6 +9,7 @@ namespace GossipCluster.Node.Redis;
 /// <summary>Lua scripts. This node finds the text and checks permissions. The text then goes to the replica that runs it.</summary>
 internal static class ScriptCommands
 {
+    private const int DigestLength = 40;
     private const string OneKey =
         "In the databases 0 to 15, a script can use only one key, which you must pass in `KEYS`. See [scripts](../develop/scripts.md).";
 
@@ -42,14 +43,28 @@ internal static class ScriptCommands
         return script;
     }
 
-    private static byte[] Find(RedisConnection client, Arguments args) =>
-        client.Server.Scripts.Find(args.NextWord()) ?? throw new RedisCommandException("NOSCRIPT No matching script. Please use EVAL.");
+    /// <summary>Redis reports a bad number of keys before a missing script, unless the name cannot be a digest.</summary>
+    private static byte[] Find(RedisConnection client, Arguments args)
+    {
+        var digest = args.NextWord();
+        if (client.Server.Scripts.Find(digest) is { } script) return script;
+
+        if (digest.Length == DigestLength) ReadKeyCount(args);
+        throw new RedisCommandException("NOSCRIPT No matching script. Please use EVAL.");
+    }
+
+    private static long ReadKeyCount(Arguments args)
+    {
+        var count = args.NextInteger();
+        if (count < 0) throw new RedisCommandException("ERR Number of keys can't be negative");
+        if (count > args.Left) throw new RedisCommandException("ERR Number of keys can't be greater than number of args");
+        return count;
+    }
 
     private static CommandPlan Plan(RedisConnection client, ReadOnlyMemory<byte> script, Arguments args, bool onlyReads)
     {
-        var (keyCount, words) = (args.NextInteger(), args.Rest());
-        if (keyCount < 0) throw new RedisCommandException("ERR Number of keys can't be negative");
-        if (keyCount > words.Length) throw new RedisCommandException("ERR Number of keys can't be greater than number of args");
+        var keyCount = ReadKeyCount(args);
+        var words = args.Rest();
         if (keyCount > 1 && !client.IsAtomic)
             throw new RedisCommandException($"CROSSSLOT In this database, a script can have only one key. {ScriptRefusals.Remedy}");
         onlyReads |= DeclaresNoWrites(script.Span);
@@ -57,6 +72,7 @@ internal static class ScriptCommands
         var rights = ScriptRights.None;
         if (!client.Server.Memory.IsShort) rights |= ScriptRights.Grow;
         if (mayPublish) rights |= ScriptRights.Publish;
+        if (client.FirstDatabase > 0) rights |= ScriptRights.AtomicPort;
         var command = onlyReads ? "EVAL.READ" : "EVAL.WRITE";
         ReadOnlyMemory<byte>[] arguments = [RedisText.WordOf((int)rights), script, RedisText.WordOf(keyCount), .. words];
         var call = client.IsAtomic ? KeyCall.Atomic(command, arguments)
@@ -106,7 +122,7 @@ internal static class ScriptCommands
             case "FLUSH":
                 client.Require(Access.Write, string.Empty);
                 _ = args.Take("SYNC") || args.Take("ASYNC");
-                args.End();
+                if (args.Left > 0) throw new RedisCommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
                 await cache.FlushAsync();
                 return Ok;
             case "KILL": return new Failure("NOTBUSY No scripts in execution right now.");

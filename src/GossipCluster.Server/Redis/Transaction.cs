@@ -9,7 +9,10 @@ internal sealed class Transaction(RedisConnection client)
     private const string Difference =
         "Atomic across keys only in an atomic database. "
         + "Commands without keys, such as `PUBLISH` and `CLIENT`, run after all commands with keys. "
-        + "`SELECT`, `HELLO`, `AUTH`, `SCRIPT` and subscriptions are refused inside it.";
+        + "`AUTH`, `FLUSHALL`, `HELLO`, `SCRIPT`, `SELECT` and subscriptions are refused inside it. "
+        + "The databases 0 to 15 also refuse the commands on all keys there (`DBSIZE`, `FLUSHDB`, `KEYS`, `RANDOMKEY`, `SCAN`), "
+        + "and those that store a result in another key (`BITOP`, `GEOSEARCHSTORE`, `PFMERGE`, `SDIFFSTORE`, `SINTERSTORE`, "
+        + "`SUNIONSTORE`, `ZDIFFSTORE`, `ZINTERSTORE`, `ZUNIONSTORE`; `GEORADIUS` and `GEORADIUSBYMEMBER` with `STORE` or `STOREDIST`).";
 
     private static readonly CommandPlan NotRun =
         CommandPlan.Of(new RedisReply.Failure("ERR A key of the transaction has failed, so this command did not run."));
@@ -52,6 +55,13 @@ internal sealed class Transaction(RedisConnection client)
         if (!command.HasPlan) _deferred.Add((_plans.Count, command, args));
         _plans.Add(plan);
         (_countsByKey[key], Bytes) = (count, Bytes + bytes);
+    }
+
+    /// <summary>The error for a command that takes several steps, or changes the connection.</summary>
+    public static RedisCommandException Refusal(string command)
+    {
+        var remedy = AtomicCommands.All[command].HasPlan ? $" {ScriptRefusals.Remedy}" : string.Empty;
+        return new($"ERR {command} is refused in a transaction. Send it before MULTI or after EXEC.{remedy}");
     }
 
     /// <summary>An EXEC with arguments ends the transaction, as in Redis.</summary>

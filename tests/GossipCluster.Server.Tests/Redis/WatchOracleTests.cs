@@ -35,6 +35,8 @@ public sealed class WatchOracleTests(RedisNode node)
             + "|BZPOPMAX k 0.001|BZMPOP 0.001 1 k MAX|ZREMRANGEBYRANK k 5 9|ZREMRANGEBYRANK k 0 0|ZREMRANGEBYSCORE k 5 9"
             + "|ZREMRANGEBYLEX k [x [z|ZUNIONSTORE k 1 k|ZINTERSTORE k 2 k none|ZDIFFSTORE k 1 k"
             + "|ZRANGESTORE k k 0 -1|ZRANGESTORE k j 0 -1"),
+        ("GEOADD k 1 1 a", "GEOADD k 1 1 a|GEOADD k 2 2 a|GEOADD k NX 2 2 a|GEORADIUS k 1 1 5 km|GEORADIUS k 1 1 5 km STORE k"
+            + "|GEORADIUSBYMEMBER k a 5 km STOREDIST j|GEOSEARCHSTORE k j FROMLONLAT 1 1 BYRADIUS 5 km"),
         ("PFADD k a", "PFADD k|PFADD k a|PFADD k b|PFMERGE k|PFMERGE k k j|PFMERGE j k"),
         ("XADD k 1 a b; XADD k 2 a b", "XADD k 3 a b|XADD k 1 a b|XADD k NOMKSTREAM 3 a b|XADD k MAXLEN 0 3 a b|XDEL k 1|XDEL k 9"
             + "|XTRIM k MAXLEN 1|XTRIM k MAXLEN 9|XTRIM k MINID 1|XTRIM k MAXLEN ~ 1|XSETID k 2|XSETID k 1"),
@@ -42,7 +44,7 @@ public sealed class WatchOracleTests(RedisNode node)
 
     // A plain database compares the items of a key. These writes renew items, so that they win against concurrent writes.
     private static readonly string[] CountOnlyHere =
-        ["SADD k a", "ZADD k 1 a", "ZADD k XX 1 a", "ZADD k INCR 0 a", "ZINCRBY k 0 a"];
+        ["SADD k a", "ZADD k 1 a", "ZADD k XX 1 a", "ZADD k INCR 0 a", "ZINCRBY k 0 a", "GEOADD k 1 1 a"];
 
     // And these leave all items as they are.
     private static readonly string[] CountOnlyInRedis =

@@ -18,7 +18,7 @@ internal sealed class BucketScript(BucketDraft bucket, bool mayWrite) : ScriptCa
         if (command.Arity < 0 ? words.Length < -command.Arity : words.Length != command.Arity) throw WrongArity;
 
         Admit(command.Use, command.Grows, words);
-        return command.Answer(bucket, new Arguments(words));
+        return command.Answer(bucket, new Arguments(IsFromAtomicPort ? DatabaseNumbers.FromAtomicPort(name, words) : words));
     }
 
     private static async Sliced<RedisReply> Run(BucketDraft bucket, Arguments args, bool mayWrite)

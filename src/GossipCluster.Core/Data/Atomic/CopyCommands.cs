@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Globalization;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Slicing;
@@ -58,13 +59,15 @@ internal static class CopyCommands
         var from = args.Next();
         var to = args.Next();
         var replaces = false;
+        var database = bucket.Key.Bucket;
         while (args.Left > 0)
         {
             if (args.Take("REPLACE")) replaces = true;
-            else if (!args.Take("DB")) throw RedisCommandException.Syntax;
-            else if (args.NextWord() != bucket.Key.Bucket) throw new RedisCommandException("CROSSSLOT COPY cannot leave its database.");
+            else if (args.Take("DB")) database = DatabaseNumbers.Read(args).ToString(CultureInfo.InvariantCulture);
+            else throw RedisCommandException.Syntax;
         }
 
+        if (database != bucket.Key.Bucket) throw new RedisCommandException("CROSSSLOT COPY cannot leave its database.");
         if (from.Span.SequenceEqual(to.Span)) throw new RedisCommandException("ERR source and destination objects are the same");
         if (!await Exists(bucket, from) || (!replaces && await Exists(bucket, to))) return Of(false);
 

@@ -94,7 +94,12 @@ internal static class MoveCommands
         var target = args.Next();
         var source = args.Next();
         var range = args.Rest();
-        if (range.Skip(2).Any(word => System.Text.Ascii.EqualsIgnoreCase(word.Span, "WITHSCORES"))) throw RedisCommandException.Syntax;
+
+        // WITHSCORES becomes an unknown option, so that ZRANGE reports it in its turn.
+        for (var i = 2; i < range.Length; i++)
+        {
+            if (System.Text.Ascii.EqualsIgnoreCase(range[i].Span, "WITHSCORES")) range[i] = default;
+        }
 
         var members = (Aggregate)await bucket.Call("ZRANGE", source, range);
         ReadOnlyMemory<byte>[] names = [.. members.Items.Select(WordOf)];

@@ -67,7 +67,7 @@ internal sealed class SortByCommands(BucketDraft bucket)
                 _by = args.Next();
                 _keepsOrder |= !_by.Span.Contains((byte)'*');
                 break;
-            case "LIMIT":
+            case "LIMIT" when args.Left > 1:
                 _offset = int.CreateSaturating(args.NextInteger());
                 _count = int.CreateSaturating(args.NextInteger());
                 break;

@@ -36,6 +36,11 @@ public sealed class Arguments(IReadOnlyList<ReadOnlyMemory<byte>> words)
     /// <summary>Reads an integer of 64 bits.</summary>
     public long NextInteger() => RedisText.IntegerOf(Next().Span) ?? throw new RedisCommandException(NotInteger);
 
+    /// <summary>Reads an integer within bounds. The error has the wording of Redis 7.0.</summary>
+    public long NextInteger(long min, long max) => NextInteger() is var number && number >= min && number <= max
+        ? number
+        : throw new RedisCommandException(FormattableString.Invariant($"ERR value is out of range, value must between {min} and {max}"));
+
     /// <summary>Reads an option if it comes next.</summary>
     public bool Take(string option)
     {
@@ -82,21 +87,23 @@ public sealed class Arguments(IReadOnlyList<ReadOnlyMemory<byte>> words)
     /// <summary>Begins to read another command.</summary>
     internal void Start(IReadOnlyList<ReadOnlyMemory<byte>> next) => (_words, _next) = (next, 1);
 
-    internal double NextReal() => RedisText.RealOf(Next().Span) ?? throw new RedisCommandException(NotFloat);
+    internal double NextReal() => FloatArgument.Of(Next().Span) ?? throw new RedisCommandException(NotFloat);
+
+    internal double NextScore() => FloatArgument.ScoreOf(Next().Span) ?? throw new RedisCommandException(NotFloat);
+
+    /// <summary>Reads the number of an option for which 0 means no limit.</summary>
+    internal int NextLimit(string option) => RedisText.IntegerOf(Next().Span) switch
+    {
+        null or < 0 => throw new RedisCommandException($"ERR {option} can't be negative"),
+        0 => int.MaxValue,
+        long limit => int.CreateSaturating(limit),
+    };
 
     /// <summary>Reads the optional last argument of a command that pops.</summary>
     internal int? LastCount() => Left == 0 ? null
-        : Left > 1 ? throw RedisCommandException.Arity(Name)
+        : Left > 1 ? throw RedisCommandException.Syntax
         : RedisText.IntegerOf(Next().Span) is >= 0 and var count ? int.CreateSaturating(count)
         : throw new RedisCommandException("ERR value is out of range, must be positive");
-
-    /// <summary>Reads the first and the last index of a range. Negative ones count from the end. The result excludes <c>To</c>.</summary>
-    internal (int From, int To) NextRange(int length)
-    {
-        var (first, last) = (NextInteger(), NextInteger());
-        var from = (int)Math.Clamp(first < 0 ? first + length : first, 0, length);
-        return (from, (int)Math.Clamp(last < 0 ? last + length : last, from - 1, length - 1) + 1);
-    }
 
     private static string WordOf(ReadOnlySpan<byte> bytes) => Encoding.ASCII.GetString(bytes[..Math.Min(bytes.Length, WordBytesMax)]);
 }

@@ -21,8 +21,11 @@ internal static class CollectionScan
 
     public static async Sliced<RedisReply> Run(KeyDraft key, DataType type, Arguments args)
     {
-        var scan = ScanOptions.Read(args);
+        var cursor = ScanOptions.ReadCursor(args);
         var members = await key.Members(type);
+
+        // Redis does not look at the options if the key is missing.
+        var scan = key.Exists ? ScanOptions.Read(args, cursor, hasTypes: false) : new ScanOptions(cursor);
         key.Work += (long)MemberBytes * members.Count;
 
         var matches = await key.Slicer.ToList(members.Select(member => IsMatch(member) ? member : null));

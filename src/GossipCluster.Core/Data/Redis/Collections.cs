@@ -98,8 +98,13 @@ internal static class Collections
     public static async Sliced<RedisReply> Random(KeyDraft key, DataType type, Arguments args, string? withValues)
     {
         if (args.Left == 0) return await Sample(key, type, 1) is [var one] ? NameOf(type, one) : RedisReply.Nil;
-        var (count, hasValues) = (args.NextInteger(), withValues is not null && args.Take(withValues));
+        if (withValues is null && args.Left > 1) throw RedisCommandException.Syntax;
+
+        var count = args.NextInteger(-long.MaxValue, long.MaxValue);
+        var hasValues = withValues is not null && args.Take(withValues);
         args.End();
+        if (hasValues && count > long.MaxValue / 2) throw new RedisCommandException("ERR value is out of range");
+
         var members = await Sample(key, type, count);
         return await (hasValues ? Pairs(key, type, members, ReplyShape.Pairs) : Names(key, type, members));
     }

@@ -66,26 +66,35 @@ internal static class ExpiryCommands
 
     private static async Sliced<RedisReply> Expire(KeyDraft key, Arguments args, int unit, long origin)
     {
+        var conditions = ConditionsOf(args.Words.Skip(2));
         var time = ReadTime(key, args, unit, origin, long.MinValue / unit);
         var before = key.View.End is { } end ? TimeSpan.FromMilliseconds(end - key.Now) : TimeToLive.Never;
-        var (conditions, holds) = (new HashSet<string>(StringComparer.Ordinal), true);
-        while (args.Left > 0)
+        var holds = conditions.All(condition => condition switch
         {
-            var condition = args.NextWord();
-            conditions.Add(condition);
-            holds &= condition switch
-            {
-                "NX" => before == TimeToLive.Never,
-                "XX" => before != TimeToLive.Never,
-                "GT" => time > before,
-                "LT" => time < before,
-                _ => throw new RedisCommandException($"ERR Unsupported option {condition}"),
-            };
-        }
+            "NX" => before == TimeToLive.Never,
+            "XX" => before != TimeToLive.Never,
+            "GT" => time > before,
+            _ => time < before,
+        });
 
-        if (conditions.Contains("NX") && conditions.Count > 1) throw new RedisCommandException("ERR NX and XX, GT or LT options at the same time are not compatible");
-        if (conditions.Contains("GT") && conditions.Contains("LT")) throw new RedisCommandException("ERR GT and LT options at the same time are not compatible");
         if (!key.Exists || time == TimeSpan.Zero) key.RequireWholeKey();
         return Of(holds && await Renew(key, time));
+    }
+
+    private static HashSet<string> ConditionsOf(IEnumerable<ReadOnlyMemory<byte>> options)
+    {
+        var conditions = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var option in options.Select(Arguments.TextOf))
+        {
+            var condition = option.ToUpperInvariant();
+            if (condition is not ("NX" or "XX" or "GT" or "LT")) throw new RedisCommandException($"ERR Unsupported option {option}");
+            conditions.Add(condition);
+        }
+
+        if (conditions.Contains("NX") && conditions.Count > 1)
+            throw new RedisCommandException("ERR NX and XX, GT or LT options at the same time are not compatible");
+        if (conditions.Contains("GT") && conditions.Contains("LT"))
+            throw new RedisCommandException("ERR GT and LT options at the same time are not compatible");
+        return conditions;
     }
 }

@@ -40,6 +40,7 @@ public sealed class KeyCommand
             .SelectMany(group => group).Concat(HllCommands.All).Concat(KeyScript.Commands).Append(ReplyRoom.Command)
             .Concat(KeyVersion.Commands).Concat(SortCommands.All).Concat(ListEditCommands.All).Concat(StreamCommands.All)
             .Append(SizeCommand.Command)
+            .Concat(Geo.GeoCommands.All)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>

@@ -39,6 +39,7 @@ internal static class ListCommands
 
     private static async Sliced<RedisReply> Pop(KeyDraft key, Arguments args, bool fromEnd)
     {
+        if (args.Left > 1) throw RedisCommandException.Arity(args.Name);
         var count = args.LastCount();
         if (!key.Exists) return new Absent(IsArray: count is not null);
         var taken = await key.Slicer.ToList((await key.Members(List)).Between((0, count ?? 1), fromEnd));
@@ -50,8 +51,9 @@ internal static class ListCommands
 
     private static async Sliced<RedisReply> Trim(KeyDraft key, Arguments args)
     {
+        var range = MemberRange.Read(args, RangeBy.Rank);
         var members = await key.Members(List);
-        var (from, to) = args.NextRange(members.Count);
+        var (from, to) = range.RanksIn(members);
         await Collections.Remove(key, List, members.Between((0, from)).Concat(members.Between((to, members.Count))));
         return Ok;
     }
@@ -69,8 +71,8 @@ internal static class ListCommands
         while (args.Left > 0)
         {
             if (args.Take("RANK")) rank = args.NextInteger() is not 0 and var given ? given : throw new RedisCommandException(RankIsZero);
-            else if (args.Take("COUNT")) count = NextLimit("COUNT");
-            else length = args.Take("MAXLEN") ? NextLimit("MAXLEN") : throw RedisCommandException.Syntax;
+            else if (args.Take("COUNT")) count = args.NextLimit("COUNT");
+            else length = args.Take("MAXLEN") ? args.NextLimit("MAXLEN") : throw RedisCommandException.Syntax;
         }
 
         var members = await key.Members(List);
@@ -79,23 +81,18 @@ internal static class ListCommands
         var matches = await ListSearch.Find(key, value, fromEnd: rank < 0, (long)skipped + (count ?? 1), last);
         var found = await key.Slicer.ToList(matches.Skip(skipped).Select(member => Of(members.IndexOf(member))));
         return count is null ? found.FirstOrDefault(Nil) : Many(found);
-
-        int NextLimit(string option) => args.NextInteger() switch
-        {
-            < 0 => throw new RedisCommandException($"ERR {option} can't be negative"),
-            0 => int.MaxValue,
-            var limit => int.CreateSaturating(limit),
-        };
     }
 
     private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args)
     {
+        var range = MemberRange.Read(args, RangeBy.Rank);
         var members = await key.Members(List);
-        return await Collections.Values(key, List, members.Between(args.NextRange(members.Count)));
+        return await Collections.Values(key, List, members.Between(range.RanksIn(members)));
     }
 
     private static async Sliced<RedisReply> At(KeyDraft key, Arguments args)
     {
+        if (!key.Exists) return Nil;
         var (members, index) = (await key.Members(List), args.NextInteger());
         if (index < 0) index += members.Count;
         return index >= 0 && index < members.Count ? Collections.ValueOf(key, List, members[(int)index]) : Nil;

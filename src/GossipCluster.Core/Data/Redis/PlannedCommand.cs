@@ -24,6 +24,7 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
         new("TOUCH", -2, Read, args => KeyPlan.Count("EXISTS", args.Rest())),
         new("MGET", -2, Read, GetAll),
         new("MSET", -3, Write, SetAll) { Keys = (1, -1, 2) },
+        .. Geo.GeoCommands.Planned,
         .. SetAlgebra.Commands,
         new("PFCOUNT", -2, Read, Estimate)
         {
@@ -38,7 +39,7 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
     /// <summary>Which words are keys, for COMMAND. -1 is the last word.</summary>
     public (int First, int Last, int Step) Keys { get; init; } = (1, -1, 1);
 
-    /// <summary>True if its plan has a <see cref="KeyPlan.Then"/>.</summary>
+    /// <summary>True if its plan can have a <see cref="KeyPlan.Then"/>.</summary>
     public bool Stores { get; init; }
 
     /// <summary>A key of another type counts as missing. A key that cannot be read does not.</summary>

@@ -19,10 +19,10 @@ public sealed record Pop(string Name, IReadOnlyList<ReadOnlyMemory<byte>> Keys, 
     public static IReadOnlyList<(string Name, int Arity, Func<Arguments, Pop> Read)> Commands { get; } =
     [
         Blocking("LPOP"), Blocking("RPOP"), Blocking("ZPOPMIN"), Blocking("ZPOPMAX"),
-        ("LMPOP", -4, args => ReadCounted(args, isList: true, timeout: null)),
-        ("ZMPOP", -4, args => ReadCounted(args, isList: false, timeout: null)),
-        ("BLMPOP", -5, args => ReadCounted(args, isList: true, ReadTimeout(args))),
-        ("BZMPOP", -5, args => ReadCounted(args, isList: false, ReadTimeout(args))),
+        ("LMPOP", -4, args => ReadCounted(args, isList: true)),
+        ("ZMPOP", -4, args => ReadCounted(args, isList: false)),
+        ("BLMPOP", -5, args => ReadBlocking(args, isList: true)),
+        ("BZMPOP", -5, args => ReadBlocking(args, isList: false)),
     ];
 
     /// <summary>The reply to TYPE for a key that it can pop from.</summary>
@@ -51,8 +51,7 @@ public sealed record Pop(string Name, IReadOnlyList<ReadOnlyMemory<byte>> Keys, 
     }
 
     /// <summary>Reads a timeout in seconds.</summary>
-    internal static TimeSpan ReadTimeout(Arguments args) =>
-        TimeoutOf(RedisText.RealOf(args.Next().Span) ?? throw new RedisCommandException("ERR timeout is not a float or out of range"));
+    internal static TimeSpan ReadTimeout(Arguments args) => TimeoutOf(args.Next().Span);
 
     internal static TimeSpan TimeoutOf(double seconds) => seconds switch
     {
@@ -64,7 +63,17 @@ public sealed record Pop(string Name, IReadOnlyList<ReadOnlyMemory<byte>> Keys, 
     private static (string, int, Func<Arguments, Pop>) Blocking(string name) =>
         ("B" + name, -3, args => new Pop(name, args.Next(args.Left - 1), Count: null, ReadTimeout(args)));
 
-    private static Pop ReadCounted(Arguments args, bool isList, TimeSpan? timeout)
+    private static TimeSpan TimeoutOf(ReadOnlySpan<byte> seconds) =>
+        TimeoutOf(FloatArgument.Of(seconds) ?? throw new RedisCommandException("ERR timeout is not a float or out of range"));
+
+    /// <summary>The timeout is the first argument, but Redis checks it last.</summary>
+    private static Pop ReadBlocking(Arguments args, bool isList)
+    {
+        var seconds = args.Next();
+        return ReadCounted(args, isList) with { Timeout = TimeoutOf(seconds.Span) };
+    }
+
+    private static Pop ReadCounted(Arguments args, bool isList)
     {
         var keys = args.NextKeys();
         var name = (isList, args.NextWord()) switch
@@ -77,6 +86,6 @@ public sealed record Pop(string Name, IReadOnlyList<ReadOnlyMemory<byte>> Keys, 
         };
         var count = args.Take("COUNT") ? args.NextPositive("count") : 1;
         args.End();
-        return new Pop(name, keys, count, timeout);
+        return new Pop(name, keys, count, Timeout: null);
     }
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Wire;
 
@@ -51,7 +52,7 @@ public abstract record RedisReply
     internal const int DepthMax = 32;
 
     internal static readonly Form<RedisReply> Form =
-        Enumerable.Range(0, DepthMax).Aggregate(FormAround(null), (inner, _) => FormAround(inner));
+        Enumerable.Range(0, DepthMax).Aggregate(FormAround(null), (inner, _) => FormAround(inner.As(FromWire, ToWire)));
 
     private const int OverheadBytes = 32;
     private const int TextBytesMax = 4096;
@@ -82,6 +83,13 @@ public abstract record RedisReply
 
     /// <summary>Several replies.</summary>
     public static RedisReply Many(IEnumerable<RedisReply> items, ReplyShape shape = ReplyShape.List) => new Aggregate([.. items], shape);
+
+    /// <summary>A fixed-point number travels as half a pair. 0.5 would ignore a receipt with a new tag, and repeat its request.</summary>
+    private static RedisReply ToWire(RedisReply item) =>
+        item is Real { IsFixedPoint: true } number ? new Aggregate([new Real(number.Value)], ReplyShape.Pairs) : item;
+
+    private static RedisReply FromWire(RedisReply item) =>
+        item is Aggregate { Shape: ReplyShape.Pairs, Items: [Real number] } ? number with { IsFixedPoint = true } : item;
 
     private static Form<RedisReply> FormAround(Form<RedisReply>? inner) => Forms.Union<RedisReply>(
         "the reply to a command",
@@ -118,7 +126,15 @@ public abstract record RedisReply
     public sealed record Whole(long Value) : RedisReply;
 
     /// <summary>A floating-point number.</summary>
-    public sealed record Real(double Value) : RedisReply;
+    public sealed record Real(double Value) : RedisReply
+    {
+        /// <summary>True for a coordinate in an array. Redis writes it with up to 17 decimal places, and never with an exponent.</summary>
+        public bool IsFixedPoint { get; init; }
+
+        /// <summary>The digits that a client gets.</summary>
+        public string Text =>
+            IsFixedPoint ? Value.ToString("F17", CultureInfo.InvariantCulture).TrimEnd('0').TrimEnd('.') : RedisText.Format(Value);
+    }
 
     /// <summary>No value. RESP2 has one form for strings and another for arrays.</summary>
     public sealed record Absent(bool IsArray) : RedisReply;

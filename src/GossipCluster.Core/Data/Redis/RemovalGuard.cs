@@ -23,7 +23,7 @@ internal sealed class RemovalGuard
     private static readonly FrozenSet<KeyCommand> Deleting =
         Commands("DEL DELEX DELIFEQ HDEL LREM LTRIM SREM ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE ZREMRANGEBYLEX");
 
-    private static readonly FrozenSet<KeyCommand> Removing = [.. Deleting, .. Commands("SET SETEX PSETEX SETRANGE HSET HMSET ZADD")];
+    private static readonly FrozenSet<KeyCommand> Removing = [.. Deleting, .. Commands("SET SETEX PSETEX SETRANGE HSET HMSET ZADD GEOADD")];
 
     private static readonly KeyCommand WritingScript = KeyCommand.All["EVAL.WRITE"];
 
@@ -81,7 +81,7 @@ internal sealed class RemovalGuard
     private static IEnumerable<ulong> HashesOf(RedisReply reply) => reply switch
     {
         RedisReply.Bulk text => [HashOf(text.Bytes.Span)],
-        RedisReply.Real score => [HashOf(Encoding.ASCII.GetBytes(RedisText.Format(score.Value)))],
+        RedisReply.Real score => [HashOf(Encoding.ASCII.GetBytes(score.Text))],
         RedisReply.Aggregate many => many.Items.SelectMany(HashesOf),
         _ => [],
     };

@@ -16,6 +16,9 @@ public enum ScriptRights
 
     /// <summary>PUBLISH.</summary>
     Publish = 2,
+
+    /// <summary>To number the atomic databases from 0, as its client on the atomic port does.</summary>
+    AtomicPort = 64,
 }
 
 /// <summary>How the errors begin that say that a script needs more than this store offers.</summary>
@@ -58,6 +61,8 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
     private bool _hasWritten;
 
     protected static RedisCommandException WrongArity => new("ERR Wrong number of args calling Redis command from script");
+
+    protected bool IsFromAtomicPort => _rights.HasFlag(ScriptRights.AtomicPort);
 
     /// <summary>The keys that the script has declared.</summary>
     protected ReadOnlyMemory<byte>[] Keys { get; private set; } = [];

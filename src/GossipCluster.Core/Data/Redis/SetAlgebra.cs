@@ -9,8 +9,6 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>Unions, intersections and differences of sets and sorted sets. Each key is read whole.</summary>
 internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] keys, bool hasScores)
 {
-    private const string NegativeLimit = "ERR LIMIT can't be negative";
-
     private double[]? _weights;
     private Func<double, double, double> _aggregate = AggregateOf("SUM");
 
@@ -24,8 +22,8 @@ internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] ke
     public static IEnumerable<PlannedCommand> Commands =>
     [
         .. Enum.GetValues<Kind>().SelectMany(kind => CommandsOf(kind, kind.ToString().ToUpperInvariant())),
-        new("SINTERCARD", -3, Read, args => CountShared(args, hasScores: false)) { Keys = default },
-        new("ZINTERCARD", -3, Read, args => CountShared(args, hasScores: true)) { Keys = default },
+        new("SINTERCARD", -3, Read, args => CountShared(args, CountedKeysOf(args), hasScores: false)) { Keys = default },
+        new("ZINTERCARD", -3, Read, args => TypesFirst(args, keys => CountShared(args, keys, hasScores: true))) { Keys = default },
     ];
 
     private static PlannedCommand[] CommandsOf(Kind kind, string name) =>
@@ -41,7 +39,7 @@ internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] ke
     ];
 
     /// <summary>In reverse order, each score comes before its member.</summary>
-    private static KeyPlan Store(string command, ReadOnlyMemory<byte> target, KeyPlan read)
+    public static KeyPlan Store(string command, ReadOnlyMemory<byte> target, KeyPlan read)
     {
         read.Then = result => KeyPlan.Of(KeyStep.Of(command, target, [.. ((Aggregate)result).Items.Reverse().Select(WordOf)]));
         return read;
@@ -50,9 +48,25 @@ internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] ke
     private static KeyPlan OnSets(Kind kind, Arguments args) => new SetAlgebra(kind, args.Rest(), hasScores: false).Plan(
         async (members, slicer) => new Aggregate(await slicer.ToList(members.Select(member => Of(member.Name))), ReplyShape.Set));
 
-    private static KeyPlan OnSortedSets(Kind kind, Arguments args, bool isStored)
+    /// <summary>Reads the keys of sorted sets, and then the options. Redis reports a wrong type before an error in the options.</summary>
+    private static KeyPlan TypesFirst(Arguments args, Func<ReadOnlyMemory<byte>[], KeyPlan> readOptions)
     {
         var keys = SortedKeysOf(args);
+        try
+        {
+            return readOptions(keys);
+        }
+        catch (RedisCommandException error)
+        {
+            return new KeyPlan(KeyStep.Each("Z.GET", keys), (_, _) => error.Reply);
+        }
+    }
+
+    private static KeyPlan OnSortedSets(Kind kind, Arguments args, bool isStored) =>
+        TypesFirst(args, keys => OnSortedSets(kind, keys, args, isStored));
+
+    private static KeyPlan OnSortedSets(Kind kind, ReadOnlyMemory<byte>[] keys, Arguments args, bool isStored)
+    {
         var algebra = new SetAlgebra(kind, keys, hasScores: true);
         var withScores = isStored;
         while (args.Left > 0)
@@ -72,18 +86,12 @@ internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] ke
         });
     }
 
-    private static KeyPlan CountShared(Arguments args, bool hasScores)
+    private static KeyPlan CountShared(Arguments args, ReadOnlyMemory<byte>[] keys, bool hasScores)
     {
-        var keys = hasScores ? SortedKeysOf(args) : CountedKeysOf(args);
-        var limit = args.Take("LIMIT") ? RedisText.IntegerOf(args.Next().Span) ?? -1 : 0;
-
-        // For sorted sets, Redis checks the types of the keys first.
-        if (limit < 0 && hasScores) return new SetAlgebra(Kind.Inter, keys, hasScores).Plan((_, _) => new Failure(NegativeLimit));
-        if (limit < 0) throw new RedisCommandException(NegativeLimit);
-
+        var limit = int.MaxValue;
+        while (args.Take("LIMIT")) limit = args.NextLimit("LIMIT");
         args.End();
-        return new SetAlgebra(Kind.Inter, keys, hasScores)
-            .Plan((members, _) => Of(limit == 0 ? members.Count : Math.Min(members.Count, limit)));
+        return new SetAlgebra(Kind.Inter, keys, hasScores).Plan((members, _) => Of(Math.Min(members.Count, limit)));
     }
 
     private static ReadOnlyMemory<byte>[] SortedKeysOf(Arguments args) => args.NextInteger() is > 0 and var count
@@ -95,7 +103,7 @@ internal sealed class SetAlgebra(SetAlgebra.Kind kind, ReadOnlyMemory<byte>[] ke
         : throw new RedisCommandException("ERR Number of keys can't be greater than number of args");
 
     private static double WeightOf(ReadOnlyMemory<byte> word) =>
-        RedisText.RealOf(word.Span) ?? throw new RedisCommandException("ERR weight value is not a float");
+        FloatArgument.ScoreOf(word.Span) ?? throw new RedisCommandException("ERR weight value is not a float");
 
     private static Func<double, double, double> AggregateOf(string word) => word switch
     {

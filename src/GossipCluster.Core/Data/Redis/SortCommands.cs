@@ -26,7 +26,10 @@ internal static class SortCommands
                 case "ASC": isDescending = false; break;
                 case "DESC": isDescending = true; break;
                 case "ALPHA": isText = true; break;
-                case "LIMIT": (offset, count) = (int.CreateSaturating(args.NextInteger()), int.CreateSaturating(args.NextInteger())); break;
+                case "LIMIT" when args.Left > 1:
+                    offset = int.CreateSaturating(args.NextInteger());
+                    count = int.CreateSaturating(args.NextInteger());
+                    break;
                 case "BY" when !args.Next().Span.Contains((byte)'*'): keepsOrder = true; break;
                 case "BY" or "GET" or "STORE":
                     throw new RedisCommandException(
@@ -45,5 +48,6 @@ internal static class SortCommands
     }
 
     public static double ScoreOf(ReadOnlySpan<byte> text) =>
-        RedisText.RealOf(text) ?? throw new RedisCommandException("ERR One or more scores can't be converted into double");
+        FloatArgument.ScoreOf(FloatArgument.WithoutIndent(text))
+        ?? throw new RedisCommandException("ERR One or more scores can't be converted into double");
 }

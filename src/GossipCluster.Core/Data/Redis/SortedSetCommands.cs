@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -14,13 +13,6 @@ internal static class SortedSetCommands
 
     private static readonly string[] AddOptions = ["NX", "XX", "GT", "LT", "CH", "INCR"];
 
-    private enum By
-    {
-        Rank,
-        Score,
-        Name,
-    }
-
     public static KeyCommand[] All =>
     [
         new(
@@ -29,44 +21,61 @@ internal static class SortedSetCommands
             + "Both writes can then succeed, and the later score remains."),
         new("ZINCRBY", 4, Write, (key, args) => Increment(key, ReadMember(args), []), StringCommands.NotUnique),
         new("ZREM", -3, Edit, (key, args) => Collections.Remove(key, Sorted, Collections.Named(key, Sorted, args))),
-        new("ZREMRANGEBYRANK", 4, Edit, (key, args) => RemoveRange(key, args, By.Rank)),
-        new("ZREMRANGEBYSCORE", 4, Edit, (key, args) => RemoveRange(key, args, By.Score)),
-        new("ZREMRANGEBYLEX", 4, Edit, (key, args) => RemoveRange(key, args, By.Name)),
+        new("ZREMRANGEBYRANK", 4, Edit, (key, args) => RemoveRange(key, args, RangeBy.Rank)),
+        new("ZREMRANGEBYSCORE", 4, Edit, (key, args) => RemoveRange(key, args, RangeBy.Score)),
+        new("ZREMRANGEBYLEX", 4, Edit, (key, args) => RemoveRange(key, args, RangeBy.Name)),
         new("ZPOPMIN", -2, Edit, (key, args) => Pop(key, args, fromEnd: false), Collections.TakenTwice) { Takes = true },
         new("ZPOPMAX", -2, Edit, (key, args) => Pop(key, args, fromEnd: true), Collections.TakenTwice) { Takes = true },
         new("ZSCORE", 3, Read, (key, args) => ScoreOf(key, args.Next())),
         new("ZMSCORE", -3, Read, (key, args) => key.Many(args.Rest().Select(name => ScoreOf(key, name)))),
         new("ZCARD", 2, Read, (key, _) => Collections.Count(key, Sorted)),
-        new("ZCOUNT", 4, Read, (key, args) => Count(key, args, By.Score)),
-        new("ZLEXCOUNT", 4, Read, (key, args) => Count(key, args, By.Name)),
+        new("ZCOUNT", 4, Read, (key, args) => Count(key, args, RangeBy.Score)),
+        new("ZLEXCOUNT", 4, Read, (key, args) => Count(key, args, RangeBy.Name)),
         new("ZRANK", 3, Read, (key, args) => RankOf(key, args, fromEnd: false)),
         new("ZREVRANK", 3, Read, (key, args) => RankOf(key, args, fromEnd: true)),
         new("ZRANGE", -4, Read, (key, args) => Range(key, args, null, null)),
-        new("ZREVRANGE", -4, Read, (key, args) => Range(key, args, By.Rank, fromEnd: true)),
-        new("ZRANGEBYSCORE", -4, Read, (key, args) => Range(key, args, By.Score, fromEnd: false)),
-        new("ZREVRANGEBYSCORE", -4, Read, (key, args) => Range(key, args, By.Score, fromEnd: true)),
-        new("ZRANGEBYLEX", -4, Read, (key, args) => Range(key, args, By.Name, fromEnd: false)),
-        new("ZREVRANGEBYLEX", -4, Read, (key, args) => Range(key, args, By.Name, fromEnd: true)),
+        new("ZREVRANGE", -4, Read, (key, args) => Range(key, args, RangeBy.Rank, fromEnd: true)),
+        new("ZRANGEBYSCORE", -4, Read, (key, args) => Range(key, args, RangeBy.Score, fromEnd: false)),
+        new("ZREVRANGEBYSCORE", -4, Read, (key, args) => Range(key, args, RangeBy.Score, fromEnd: true)),
+        new("ZRANGEBYLEX", -4, Read, (key, args) => Range(key, args, RangeBy.Name, fromEnd: false)),
+        new("ZREVRANGEBYLEX", -4, Read, (key, args) => Range(key, args, RangeBy.Name, fromEnd: true)),
         new("ZRANDMEMBER", -2, Read, (key, args) => Collections.Random(key, Sorted, args, "WITHSCORES")),
         new("ZSCAN", -3, Read, (key, args) => CollectionScan.Run(key, Sorted, args), Collections.WholeScan),
         new("Z.GET", 2, Read, (key, _) => Scores(key)),
         new("Z.STORE", -2, Edit, Store) { Grows = true },
     ];
 
-    private static ScoredMember ReadMember(Arguments args) => new(Score: args.NextReal(), Name: args.Next());
+    private static ScoredMember ReadMember(Arguments args) => new(Score: args.NextScore(), Name: args.Next());
 
     private static RedisReply ScoreOf(KeyDraft key, ReadOnlyMemory<byte> name) => Collections.ValueOf(key, Sorted, key.Find(Sorted, name));
 
     private static async Sliced<RedisReply> Add(KeyDraft key, Arguments args)
     {
         var options = ReadAddOptions(args);
+        return await Add(key, await ReadMembers(key, args), options);
+    }
+
+    private static async Sliced<List<ScoredMember>> ReadMembers(KeyDraft key, Arguments args)
+    {
+        var members = new List<ScoredMember>(args.Left / 2);
+        while (args.Left > 1)
+        {
+            members.Add(ReadMember(args));
+            await key.Slicer.Visit(Slicer.LookupBytes);
+        }
+
+        return members;
+    }
+
+    /// <summary>Sets the scores of members, as ZADD does with these options.</summary>
+    public static async Sliced<RedisReply> Add(KeyDraft key, List<ScoredMember> given, HashSet<string> options)
+    {
         if (options.Any(option => option is not ("CH" or "INCR"))) key.RequireWholeKey();
-        if (options.Contains("INCR")) return await Increment(key, ReadMember(args), options);
+        if (options.Contains("INCR")) return await Increment(key, given[0], options);
         var (members, count) = (new Dictionary<ReadOnlyMemory<byte>, ScoredMember>(ElementList.ByContent), 0);
-        while (args.Left > 0)
+        foreach (var member in given)
         {
             await key.Slicer.Visit(Slicer.LookupBytes);
-            var member = ReadMember(args);
             var before = (members.GetValueOrDefault(member.Name) ?? key.Find(Sorted, member.Name))?.Score;
             if (!Allows(options, before, member.Score) || IsNeedless(key, before, member.Score)) continue;
             members[member.Name] = member;
@@ -123,7 +132,7 @@ internal static class SortedSetCommands
 
     private static async Sliced<RedisReply> Store(KeyDraft key, Arguments args)
     {
-        var members = await key.Slicer.ToList(Enumerable.Range(0, args.Left / 2).Select(_ => ReadMember(args)));
+        var members = await ReadMembers(key, args);
         return await Collections.Store(key, new Operation.UpdateSortedSet(members, []), members.Count);
     }
 
@@ -134,72 +143,46 @@ internal static class SortedSetCommands
         return Of(fromEnd ? members.Count - 1 - members.IndexOf(member) : members.IndexOf(member));
     }
 
-    private static async Sliced<RedisReply> Count(KeyDraft key, Arguments args, By by)
+    private static async Sliced<RedisReply> Count(KeyDraft key, Arguments args, RangeBy by)
     {
-        var (from, to) = RanksOf(await key.Members(Sorted), args, by, fromEnd: false);
+        var range = MemberRange.Read(args, by);
+        var (from, to) = range.RanksIn(await key.Members(Sorted));
         return Of(to - from);
     }
 
-    private static async Sliced<RedisReply> RemoveRange(KeyDraft key, Arguments args, By by)
+    private static async Sliced<RedisReply> RemoveRange(KeyDraft key, Arguments args, RangeBy by)
     {
+        var range = MemberRange.Read(args, by);
         var members = await key.Members(Sorted);
-        return await Collections.Remove(key, Sorted, members.Between(RanksOf(members, args, by, fromEnd: false)));
+        return await Collections.Remove(key, Sorted, members.Between(range.RanksIn(members)));
     }
 
     /// <summary>What the name of the command does not say is null, and may come from an option.</summary>
-    private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args, By? by, bool? fromEnd)
+    private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args, RangeBy? by, bool? fromEnd)
     {
         var bounds = new Arguments([default, args.Next(), args.Next()]);
         var (withScores, offset, count) = (false, 0L, -1L);
         while (args.Left > 0)
         {
             if (args.Take("WITHSCORES")) withScores = true;
-            else if (args.Take("LIMIT")) (offset, count) = (args.NextInteger(), args.NextInteger());
+            else if (args.Left > 2 && args.Take("LIMIT")) (offset, count) = (args.NextInteger(), args.NextInteger());
             else if (fromEnd is null && args.Take("REV")) fromEnd = true;
-            else if (by is null && args.Take("BYSCORE")) by = By.Score;
-            else if (by is null && args.Take("BYLEX")) by = By.Name;
+            else if (by is null && args.Take("BYSCORE")) by = RangeBy.Score;
+            else if (by is null && args.Take("BYLEX")) by = RangeBy.Name;
             else throw RedisCommandException.Syntax;
         }
 
-        by ??= By.Rank;
-        if ((by == By.Rank && count != -1) || (by == By.Name && withScores)) throw RedisCommandException.Syntax;
+        by ??= RangeBy.Rank;
+        if (by == RangeBy.Rank && count != -1)
+            throw new RedisCommandException("ERR syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX");
+        if (by == RangeBy.Name && withScores)
+            throw new RedisCommandException("ERR syntax error, WITHSCORES not supported in combination with BYLEX");
+
+        var range = MemberRange.Read(bounds, by.Value, fromEnd == true);
         var members = await key.Members(Sorted);
-        var (from, to) = RanksOf(members, bounds, by.Value, fromEnd == true);
-        if (by != By.Rank) from = offset < 0 || offset > to - from ? to : from + (int)offset;
+        var (from, to) = range.RanksIn(members);
+        if (by != RangeBy.Rank) from = offset < 0 || offset > to - from ? to : from + (int)offset;
         var found = members.Between((from, count < 0 || count > to - from ? to : from + (int)count), fromEnd == true);
         return await (withScores ? Collections.Pairs(key, Sorted, found, ReplyShape.Pairs) : Collections.Names(key, Sorted, found));
-    }
-
-    /// <summary>Reads two bounds, and returns the ranks between them.</summary>
-    private static (int From, int To) RanksOf(ImmutableSortedSet<ScoredMember> members, Arguments bounds, By by, bool fromEnd)
-    {
-        if (by == By.Rank) return bounds.NextRange(members.Count);
-        var (from, to) = (CountBefore(members, bounds.Next(), by, isUpper: fromEnd), CountBefore(members, bounds.Next(), by, isUpper: !fromEnd));
-        if (fromEnd) (from, to) = (members.Count - from, members.Count - to);
-        return (from, Math.Max(from, to));
-    }
-
-    private static int CountBefore(ImmutableSortedSet<ScoredMember> members, ReadOnlyMemory<byte> bound, By by, bool isUpper)
-    {
-        var isOpen = bound.Span.StartsWith((byte)'(');
-        Func<ScoredMember, int> compare = bound.Span switch
-        {
-            _ when by == By.Score => RedisText.RealOf(bound.Span[(isOpen ? 1 : 0)..]) is { } score ? member => member.Score.CompareTo(score) : throw new RedisCommandException("ERR min or max is not a float"),
-            [(byte)'-'] => _ => 1,
-            [(byte)'+'] => _ => -1,
-            [(byte)'(' or (byte)'[', ..] => member => member.Name.Span.SequenceCompareTo(bound.Span[1..]),
-            _ => throw new RedisCommandException("ERR min or max not valid string range item"),
-        };
-
-        var (low, high) = (0, members.Count);
-        while (low < high)
-        {
-            var middle = (low + high) / 2;
-            var order = compare(members[middle]);
-            if (order < 0 || (order == 0 && isOpen != isUpper)) low = middle + 1;
-            else high = middle;
-        }
-
-        return low;
     }
 }

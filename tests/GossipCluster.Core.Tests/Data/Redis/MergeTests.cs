@@ -23,6 +23,8 @@ public sealed class MergeTests
     [InlineData("ZINCRBY 10 m", "ZINCRBY 1 m", "ZADD 5 m", "ZSCORE m", "6")]
     [InlineData("ZINCRBY 10 m", "ZINCRBY 1 m", "ZREM m", "ZSCORE m", "1")]
     [InlineData("ZINCRBY 10 m", "ZINCRBY 1 m", "ZPOPMIN", "ZSCORE m", "1")]
+    [InlineData("GEOADD 1 1 m", "GEOADD 2 2 m 3 3 a", "GEOADD 5 5 m 4 4 b", "GEORADIUS 0 0 999 km ASC", "[a b m]")]
+    [InlineData("GEOADD 1 1 m 2 2 n", "GEOADD 5 5 m", "ZREM m n", "GEORADIUS 5 5 1 m; ZCARD", "[m]; 1")]
     [InlineData("HINCRBY f 10", "HINCRBY f 1", "HSET f 5", "HGETALL", "[f 6]")]
     [InlineData("HINCRBY f 10", "HINCRBY f 1", "HDEL f", "HGETALL", "[f 1]")]
     [InlineData("HINCRBYFLOAT f 0.1", "HINCRBYFLOAT f 0.2", "HDEL f", "HGETALL", "[f 0.2]")]
