@@ -34,29 +34,12 @@ internal static class RedisJson
         "list" => new RedisData.List(ElementsOf(key)),
         "set" => new RedisData.Set(ElementsOf(key)),
         "zset" => new RedisData.SortedSet(JsonValues.Scores(key.Value, "value")),
-        "stream" => StreamOf(key.Value),
+        "stream" => StreamJson.Read(key.Value),
         "hyperloglog" =>
             new RedisData.HyperLogLog(HllForm.RegistersOf(key.Registers), key.HashFunction ?? RedisData.HyperLogLog.OwnHash),
         _ => throw new InvalidDataException(
             $"datatype is {Excerpt.Quote(key.Datatype!)}. A Redis key is a string, hash, list, set, zset, stream or hyperloglog."),
     };
-
-    private static RedisData.Entries StreamOf(JsonElement value)
-    {
-        if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty("last_id", out var last)
-            || !value.TryGetProperty("entries", out var entries))
-            throw new InvalidDataException("The value of a stream is an object with last_id and entries.");
-
-        return new RedisData.Entries(IdOf(last), [.. JsonValues.Items(entries, "entries").Select(EntryOf)]);
-
-        static StreamId IdOf(JsonElement id) =>
-            StreamId.TryParse(JsonValues.Bytes(id, "An id"))
-                ?? throw new InvalidDataException("An id of a stream has the form 1700000000000-0.");
-
-        static StreamEntry EntryOf(JsonElement entry) => JsonValues.Items(entry, "An entry").ToArray() is [var id, .. var words]
-            ? new StreamEntry(IdOf(id), [.. words.Select(word => (ReadOnlyMemory<byte>)JsonValues.Bytes(word, "A field or value"))])
-            : throw new InvalidDataException("An entry is an array: its id, and then fields and values in turn.");
-    }
 
     private static byte[][] ElementsOf(FileKey key) =>
         [.. JsonValues.Items(key.Value, "value").Select(element => JsonValues.Bytes(element, "An element"))];

@@ -77,18 +77,23 @@ internal static class BlockingCommands
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(timeout, client.Closed, client.Server.Stopping);
 
-        // Each reader of a stream gets every entry, so it need not wait for its turn.
+        // A reader of a stream without a group gets every entry, so it need not wait for its turn.
         var takesTurns = blocking.Ids is null;
-        var waiter = client.Server.Waiters.Enter(client.Bucket, takesTurns ? blocking.Keys : [], blocking.Type, isAtomic: true);
+        var waiter = client.Server.Waiters.Enter(client.Bucket, takesTurns ? blocking.Keys : [], blocking.Queue, isAtomic: true);
         try
         {
             client.IsBlocked = true;
             client.Output.Flush();
-            if (takesTurns) await waiter.WaitAsync(end.Token);
+            while (takesTurns && await waiter.WaitAsync(end.Token) && !client.Server.Waiters.IsFirst(waiter))
+            {
+                if (await TryAsync(client, words) is { } reply) return reply;
+            }
+
             while (!end.IsCancellationRequested)
             {
-                var isReady = await AskAsync(client, blocking.Question, Patience, end.Token) == Of(true);
-                if (isReady && await TryAsync(client, words) is { } reply) return reply;
+                if (await AskAsync(client, blocking.Question, Patience, end.Token) is not Whole { Value: > 0 } ready) continue;
+                if (ready.Value > 1) client.Server.Waiters.WakeOthers(waiter, int.CreateSaturating(ready.Value - 1));
+                if (await TryAsync(client, words) is { } reply) return reply;
             }
         }
         finally

@@ -58,6 +58,22 @@ internal sealed class PopWaiters(NodeStore store, TimeProvider clock)
         return waiter;
     }
 
+    /// <summary>True if it is the client's turn for one of its keys.</summary>
+    public bool IsFirst(Waiter waiter)
+    {
+        lock (_gate) return Array.Exists(waiter.Keys, key => _queues[key].Waiters[0] == waiter);
+    }
+
+    /// <summary>There is enough for so many further clients. They try together with the first, and so can share its decision.</summary>
+    public void WakeOthers(Waiter first, int count)
+    {
+        lock (_gate)
+        {
+            var others = first.Keys.SelectMany(key => _queues[key].Waiters).Where(waiter => waiter != first);
+            foreach (var other in others.Take(count)) other.Wake();
+        }
+    }
+
     public void Leave(Waiter waiter)
     {
         lock (_gate)

@@ -12,7 +12,6 @@ internal static class RefusedCommands
     [
         ("FCALL FCALL_RO FUNCTION", "Nodes store no functions. Use EVAL."),
         ("MOVE SWAPDB", "A change of two databases cannot be atomic. Write the new key, then delete the old one."),
-        ("XREADGROUP XACK XCLAIM XAUTOCLAIM XGROUP XPENDING", "Streams have no consumer groups. Use XREAD, or BLMOVE on a list."),
         ("SETBIT GETBIT BITCOUNT BITPOS BITOP BITFIELD BITFIELD_RO", "Concurrent writes to different bits would overwrite each other. Use a set or a hash."),
         ("LCS RANDOMKEY", "Read the values, and compute the result in your application."),
         ("SPUBLISH SSUBSCRIBE SUNSUBSCRIBE", "Every message reaches all nodes. Use PUBLISH and SUBSCRIBE."),

@@ -19,6 +19,7 @@ internal sealed class Subcommands
         new("PUBSUB", "channels -2, numpat 2, numsub -2, shardchannels -2, shardnumsub -2"),
         new("SCRIPT", "debug 3, exists -3, flush -2, kill 2, load 3"),
         new("SLOWLOG", "get -2, len 2, reset 2"),
+        new("XGROUP", "create -5, createconsumer 5, delconsumer 5, destroy 4, setid -5"),
         new("XINFO", "consumers 4, groups 3, stream -3"),
     }.ToFrozenDictionary(all => all._command, StringComparer.Ordinal);
 

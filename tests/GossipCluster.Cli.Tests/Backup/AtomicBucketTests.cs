@@ -8,6 +8,7 @@ public sealed class AtomicBucketTests : ClusterTest
 {
     private const int Accounts = 50;
     private const string Stream = "XRANGE events - +; XADD events 7-* next 1";
+    private const string Groups = "XINFO STREAM events FULL";
     private const string Account = """{"type":"accounts","bucket":"shop","key":"ann","datatype":"counter","value":5,"atomic":true}""";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
@@ -23,7 +24,9 @@ public sealed class AtomicBucketTests : ClusterTest
         var backup = Path.Combine(_folder, "backup");
         var export = Path.Combine(_folder, "export.jsonl");
         using var client = await ConnectAsync(cluster[0]);
-        await client.RunAsync("XADD events 1-1 f v; XADD events 7-7 g w; XDEL events 7-7; SET k0 1000");
+        await client.RunAsync("XADD events 1-1 f v; XADD events 7-7 g w; XGROUP CREATE events g 0; XGROUP CREATE events \u00ff 1");
+        await client.RunAsync("XREADGROUP GROUP g ann STREAMS events >; XCLAIM events g \u00ff 0 1-1; XDEL events 7-7; SET k0 1000");
+        var groups = await client.RunAsync(Groups);
 
         var copying = CopyAsync();
         for (var from = 0; !copying.IsCompleted; from = (from + 1) % Accounts)
@@ -33,14 +36,14 @@ public sealed class AtomicBucketTests : ClusterTest
 
         await client.RunAsync("FLUSHDB");
         await RunAsync(cluster[1], "import", export);
-        await AssertWholeAsync(cluster[2]);
+        await AssertWholeAsync(cluster[2], groups);
 
         foreach (var node in cluster) await node.KillAsync();
         await cluster[0].RestartAsync(emptyDisk: true);
         await cluster[1].RestartAsync(emptyDisk: true);
         foreach (var node in cluster.Take(2)) await node.WaitReadyAsync(Patience, Cancel);
         await RunAsync(cluster[0], "backup", "restore", backup);
-        await AssertWholeAsync(cluster[1]);
+        await AssertWholeAsync(cluster[1], groups);
 
         async Task CopyAsync()
         {
@@ -127,12 +130,13 @@ public sealed class AtomicBucketTests : ClusterTest
         return client;
     }
 
-    private static async Task AssertWholeAsync(ClusterNode node)
+    private static async Task AssertWholeAsync(ClusterNode node, string groups)
     {
         using var client = await ConnectAsync(node);
         var amounts = await client.RunAsync(string.Join("; ", Enumerable.Range(0, Accounts).Select(key => $"INCRBY k{key} 0")));
 
         Assert.Equal(1000, amounts.Split("; ").Sum(amount => int.Parse(amount.TrimStart(':'), CultureInfo.InvariantCulture)));
+        Assert.Equal($"{groups}; :2", await client.RunAsync($"{Groups}; XACK events g 1-1 7-7"));
         Assert.Equal("*[*[1-1 *[f v]]]; 7-8", await client.RunAsync(Stream));
     }
 

@@ -34,7 +34,6 @@ public sealed class AtomicDatabaseTests(RedisNode node)
     }
 
     [Theory]
-    [InlineData("XGROUP CREATE a g $", "-ERR XGROUP is refused. Streams have no consumer groups.")]
     [InlineData("MOVE a 17", "-ERR MOVE is refused.")]
     [InlineData("COPY a b DB 17", "-CROSSSLOT")]
     [InlineData("SELECT 32", "-ERR DB index is out of range")]

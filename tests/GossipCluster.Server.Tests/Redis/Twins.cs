@@ -20,9 +20,9 @@ internal sealed partial class Twins(RedisClient redis, RedisClient ours) : IDisp
         RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex OfOneServer { get; }
 
-    // The reference lists these fields of XINFO as missing.
-    [GeneratedRegex(@"(radix-tree-\w+|entries-added|max-deleted-entry-id) \S+ ", RegexOptions.ExplicitCapture, 10_000)]
-    private static partial Regex OnlyInRedis { get; }
+    // A node has no radix tree, and only estimates these fields of XINFO.
+    [GeneratedRegex(@"radix-tree-\w+ \S+ ", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex OfRadixTree { get; }
 
     public static Task<RedisServer> StartRedisAsync() => RedisServer.StartAsync("--databases", "32");
 
@@ -35,13 +35,13 @@ internal sealed partial class Twins(RedisClient redis, RedisClient ours) : IDisp
         return twins;
     }
 
-    public static string WithoutOwnValues(string reply) => OfOneServer.Replace(reply, string.Empty);
+    public static string WithoutOwnValues(string reply) => OfRadixTree.Replace(OfOneServer.Replace(reply, string.Empty), string.Empty);
 
     /// <summary>The replies, without what differs between any two servers.</summary>
     public async Task<(string Redis, string Ours)> RunAsync(string commands)
     {
         var replies = await Task.WhenAll(redis.RunAsync(commands), ours.RunAsync(commands));
-        return (OnlyInRedis.Replace(WithoutOwnValues(replies[0]), string.Empty), WithoutOwnValues(replies[1]));
+        return (WithoutOwnValues(replies[0]), WithoutOwnValues(replies[1]));
     }
 
     /// <summary>Describes how the replies differ; null if they are equal.</summary>

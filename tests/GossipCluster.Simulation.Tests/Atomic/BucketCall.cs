@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -27,6 +28,9 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
 
     /// <summary>How many primaries must have its changes.</summary>
     public int Pw { get; init; }
+
+    /// <summary>True if an error of a command is a reply like any other.</summary>
+    public bool MayFail { get; init; }
 
     public TimeSpan Start { get; } = world.Now;
 
@@ -74,11 +78,14 @@ internal sealed class BucketCall(Simulation world, string commands) : IReply<Wri
         if (reply is WriteReply.Written { Replies: { } replies })
         {
             End = world.Now;
-            Seen = [.. replies.Select(one => string.Join(' ', Call.TextsOf(one)))];
+            Seen = [.. replies.Select(TextOf)];
         }
 
         world.Trace($"{this} is answered: {(IsAnswered ? string.Join("; ", Seen) : reply.ToString())}");
     }
 
     public override string ToString() => $"'{commands[..Math.Min(commands.Length, 200)]}' of {Start.TotalMilliseconds:0.0}";
+
+    private string TextOf(RedisReply reply) =>
+        MayFail && reply is RedisReply.Failure failure ? failure.Text : string.Join(' ', Call.TextsOf(reply));
 }

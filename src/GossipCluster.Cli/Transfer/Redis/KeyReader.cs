@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Streams;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -24,7 +24,7 @@ internal sealed class KeyReader(RedisLink link)
     public static readonly string[] Commands =
     [
         "TYPE", "PEXPIRETIME", "PTTL", "MEMORY", "STRLEN", "HLEN", "LLEN", "SCARD", "ZCARD",
-        "GET", "GETRANGE", "HSCAN", "LRANGE", "SSCAN", "ZSCAN", "HPTTL", "XLEN", "XRANGE", "XINFO",
+        "GET", "GETRANGE", "HSCAN", "LRANGE", "SSCAN", "ZSCAN", "HPTTL", "XLEN", "XRANGE", "XINFO", "XPENDING",
     ];
 
     // The size of an item if the server does not say it.
@@ -135,12 +135,14 @@ internal sealed class KeyReader(RedisLink link)
         if (await AskAsync(key.Database, "XINFO", ["STREAM", (RedisKey)key.Name], cancel) is not { } info) return null;
 
         var facts = StreamReplies.FactsOf(info);
-        if (facts.Groups > 0) throw new KeyRefusedException("The stream has consumer groups, which the cluster does not have.");
+        var groups = facts.Groups == 0 ? []
+            : await StreamGroups.ReadAsync(key.Name, (command, args) => AskAsync(key.Database, command, args, cancel));
 
         key = key with { LastId = facts.LastId };
-        var (first, next) = await PageAsync(key, "0", cancel);
-        if (first is null) return null;
+        var (page, next) = await PageAsync(key, "0", cancel);
+        if (page is not RedisData.Entries entries || groups is null) return null;
 
+        var first = entries with { Removals = facts.Removals ?? default, Groups = groups };
         var rest = next is null ? null : PagesAsync(key, next, first.ByteCount, cancel);
         return Checked(new RedisEntry(key.Database, key.Name, first, key.Expires) { Count = facts.Length, Rest = rest });
     }

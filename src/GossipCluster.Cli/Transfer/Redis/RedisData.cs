@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Streams;
 
 namespace GossipCluster.Cli.Transfer.Redis;
 
@@ -116,22 +116,40 @@ internal abstract record RedisData
     /// <summary>A stream. Each part has its last id, and it exists even without entries.</summary>
     public sealed record Entries(StreamId LastId, IReadOnlyList<StreamEntry> Items) : RedisData
     {
+        public StreamRemovals Removals { get; init; }
+
+        /// <summary>A part has none: they become <see cref="GroupRows"/>.</summary>
+        public IReadOnlyList<ConsumerGroup> Groups { get; init; } = [];
+
         public override int Count => Items.Count;
 
-        public override long ByteCount => Items.Sum(entry => (long)SizeOf(entry));
+        public override long ByteCount => Items.Sum(entry => (long)SizeOf(entry)) + Rows.Sum(row => (long)row.Length);
 
         public override string? Problem =>
             Items.Any(entry => entry.Words.Count == 0 || entry.Words.Count % 2 != 0) ? "An entry needs fields, each with a value."
             : !AreIdsInOrder ? "The ids of a stream must increase from 0-1 up to its last id."
-            : TooLarge("An entry", Items.Select(entry => entry.ToBytes()), ValueBytesMax);
+            : TooLarge("An entry", Items.Select(entry => entry.ToBytes()), ValueBytesMax) ?? StreamGroups.ProblemOf(Groups);
+
+        private IEnumerable<byte[]> Rows => Groups.SelectMany(group => group.ToRows());
 
         private bool AreIdsInOrder => Items is [] || (Items[0].Id != default && Items[^1].Id.Number <= LastId.Number
             && Items.Zip(Items.Skip(1)).All(pair => pair.First.Id.Number < pair.Second.Id.Number));
 
         public override IEnumerable<RedisData> Split() =>
-            PartsOf(Items, SizeOf).DefaultIfEmpty([]).Select(part => this with { Items = part });
+            PartsOf(Items, SizeOf).DefaultIfEmpty([]).Select(part => this with { Items = part, Groups = [] })
+                .Concat<RedisData>(PartsOf(Rows, row => row.Length).Select(part => new GroupRows(part)));
 
         private static int SizeOf(StreamEntry entry) => entry.Words.Sum(word => word.Length);
+    }
+
+    /// <summary>A part of the consumer groups of a stream, in their stored form.</summary>
+    public sealed record GroupRows(IReadOnlyList<byte[]> Rows) : RedisData
+    {
+        public override int Count => Rows.Count;
+
+        public override long ByteCount => Rows.Sum(row => (long)row.Length);
+
+        public override string? Problem => null;
     }
 
     /// <param name="Registers">In the form of the cluster, as in backups.</param>

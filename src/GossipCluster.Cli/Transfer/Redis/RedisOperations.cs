@@ -16,6 +16,7 @@ internal static class RedisOperations
         RedisData.SortedSet sorted => new() { ["value_sortedset"] = Elements("add_all", sorted.Members.Select(PairOf)) },
         RedisData.HyperLogLog hll => FieldsOf(hll),
         RedisData.Entries stream => FieldsOf(stream),
+        RedisData.GroupRows groups => new() { ["groups_set"] = Elements("add_all", groups.Rows.Select(TextOf)) },
         _ => throw new UnreachableException(part.GetType().Name),
     });
 
@@ -41,6 +42,7 @@ internal static class RedisOperations
     private static JsonObject FieldsOf(RedisData.Entries stream)
     {
         var fields = new JsonObject { [RedisEntry.StreamField] = stream.LastId.ToString() };
+        if (stream.Removals != default) fields["removed_register"] = stream.Removals.ToString();
         if (stream.Count > 0) fields["value_list"] = Elements("append", stream.Items.Select(entry => TextOf(entry.ToBytes())));
         return fields;
     }

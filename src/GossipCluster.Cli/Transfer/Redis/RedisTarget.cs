@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
+using GossipCluster.Core.Data.Redis;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -35,7 +36,7 @@ internal sealed class RedisTarget : IAsyncDisposable
     [
         "SET", "DEL", "PERSIST", "PEXPIREAT",
         "SCAN", "EXISTS", "PEXPIRETIME", "GETRANGE", "HMGET", "HLEN", "LRANGE", "LLEN", "SMISMEMBER", "SCARD", "ZMSCORE", "ZCARD",
-        "XRANGE", "XINFO",
+        "XRANGE", "XINFO", "XPENDING", "XGROUP",
     ];
 
     private readonly List<RedisLink> _links = [];
@@ -225,9 +226,7 @@ internal sealed class RedisTarget : IAsyncDisposable
                 offset += part.Count;
             }
 
-            if (entry.Value is RedisData.Entries stream)
-                return StreamReplies.FactsOf(await AskAsync("XINFO", ["STREAM", key]))
-                    == new StreamFacts(entry.Count, stream.LastId, Groups: 0);
+            if (entry.Value is RedisData.Entries stream) return await HasStateAsync(link, entry, stream, cancel);
 
             var count = entry.Value switch { RedisData.Hash => "HLEN", RedisData.List => "LLEN", RedisData.Set => "SCARD", _ => "ZCARD" };
             return (long)await AskAsync(count, [key]) == entry.Count;
@@ -249,11 +248,38 @@ internal sealed class RedisTarget : IAsyncDisposable
             RedisData.SortedSet sorted =>
                 ((RedisResult[])(await AskAsync("ZMSCORE", [key, .. sorted.Members.Select(member => member.Name)]))!)
                 .Select(score => (double?)score).SequenceEqual(sorted.Members.Select(member => (double?)member.Score)),
-            RedisData.Entries { Items: [] } => true,
+            RedisData.Entries { Items: [] } or RedisData.GroupRows => true,
             RedisData.Entries { Items: [var first, ..] entries } => StreamReplies.AreEqual(
                 await AskAsync("XRANGE", [key, $"{first.Id}", "+", "COUNT", entries.Count]), entries),
             _ => throw new UnreachableException(part.GetType().Name),
         };
+    }
+
+    /// <summary>Compares all of a stream but its entries.</summary>
+    private async Task<bool> HasStateAsync(RedisLink link, RedisEntry entry, RedisData.Entries stream, CancellationToken cancel)
+    {
+        var database = NumberOf(entry.Database);
+        var facts = StreamReplies.FactsOf(await link.AskAsync(database, "XINFO", ["STREAM", (RedisKey)entry.Name], cancel));
+        var expected = new StreamFacts(entry.Count, stream.LastId, stream.Groups.Count, facts.Removals is null ? null : stream.Removals);
+        if (facts != expected || facts.Groups == 0) return facts == expected;
+
+        var groups = await StreamGroups.ReadAsync(entry.Name, async (name, args) => await link.AskAsync(database, name, args, cancel));
+        return groups is not null && StreamGroups.AreEqual(groups, stream.Groups);
+    }
+
+    /// <summary>A write over HTTP does not check that all nodes keep groups. XGROUP does, before it rejects this id.</summary>
+    private async Task RequireGroupsAsync(RedisEntry entry, CancellationToken cancel)
+    {
+        try
+        {
+            await LinkOf(entry.Name).AskAsync(NumberOf(entry.Database), "XGROUP", ["CREATE", (RedisKey)entry.Name, "-", "-"], cancel);
+        }
+        catch (RedisServerException error)
+        {
+            var isOld = error.Message.EndsWith(KeyCommand.Upgrade, StringComparison.Ordinal)
+                || error.Message.StartsWith("ERR XGROUP is refused", StringComparison.Ordinal);
+            if (isOld) throw new KeyRefusedException($"The stream has consumer groups, for which a node is too old. {KeyCommand.Upgrade}");
+        }
     }
 
     private static bool AreEqual(RedisResult reply, byte[] expected) =>
@@ -275,6 +301,7 @@ internal sealed class RedisTarget : IAsyncDisposable
         // Only a Redis command creates the bucket type.
         if (!_hasType) await ExistsAsync(entry.Database, entry.Name, cancel);
         _hasType = true;
+        if (entry.Value is RedisData.Entries { Groups.Count: > 0 }) await RequireGroupsAsync(entry, cancel);
         var type = _isAtomic ? RedisTypes.Atomic : RedisTypes.Plain;
         var key = new DataKey(type, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;

@@ -12,8 +12,14 @@ public sealed record Blocking(IReadOnlyList<ReadOnlyMemory<byte>> Keys, string T
     /// <summary>The command that replies with the last id of a stream.</summary>
     public const string LastId = "X.LAST";
 
-    /// <summary>For streams: the ids after which the client reads, which are the last words of its command. Otherwise null.</summary>
+    /// <summary>For XREAD: the ids after which the client reads, which are the last words of its command. Otherwise null.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>>? Ids { get; init; }
+
+    /// <summary>For XREADGROUP: the name of the group, and the most entries of one read. Otherwise null.</summary>
+    public (ReadOnlyMemory<byte> Name, long Count)? Group { get; init; }
+
+    /// <summary>Clients that wait on one key compete for its elements if they have the same queue.</summary>
+    public string Queue => Group is { } group ? $"{Type} {Convert.ToBase64String(group.Name.Span)}" : Type;
 
     /// <summary>The pop, if its elements must be put back for a client that has left. Otherwise null.</summary>
     public Pop? Pop { get; init; }
@@ -21,9 +27,10 @@ public sealed record Blocking(IReadOnlyList<ReadOnlyMemory<byte>> Keys, string T
     /// <summary>True for a move. It waits with a <see cref="PendingMove"/>, and needs no <see cref="Question"/>.</summary>
     public bool IsMove { get; init; }
 
-    /// <summary>The words of a command that replies with 1 if a key is ready, and with 0 if none became so while it waited.</summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>> Question =>
-        [RedisText.WordOf(WaitCommands.Ready), .. Keys.SelectMany((key, i) => new[] { key, Ids?[i] ?? RedisText.WordOf(Type) })];
+    /// <summary>The words of a command that replies how many clients should try again: 0 if no key became ready while it waited.</summary>
+    public IReadOnlyList<ReadOnlyMemory<byte>> Question => Group is { } group
+        ? [RedisText.WordOf(WaitCommands.GroupReady), group.Name, RedisText.WordOf(group.Count), .. Keys]
+        : [RedisText.WordOf(WaitCommands.Ready), .. Keys.SelectMany((key, i) => new[] { key, Ids?[i] ?? RedisText.WordOf(Type) })];
 
     internal static Blocking Of(Pop pop) => new(pop.Keys, pop.Type, pop.Timeout!.Value) { Pop = pop };
 }

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using GossipCluster.Core.Data.Atomic.Streams;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Slicing;
 
@@ -23,6 +24,8 @@ public sealed class BucketCommand
         new[] { MoveCommands.All, CopyCommands.All, WaitCommands.All, WatchCommands.All, ScanCommands.All, SortByCommands.All }
             .SelectMany(group => group)
             .Concat(PendingMoveCommands.All)
+            .Concat(StreamRead.Commands)
+            .Concat(StreamSubcommands.All)
             .Concat(BucketScript.Commands)
             .Concat(PlannedCommand.All.Select(Of))
             .UnionBy(KeyCommand.All.Values.Select(Of), command => command.Name, StringComparer.Ordinal)
@@ -53,7 +56,10 @@ public sealed class BucketCommand
     public bool IsForClients => !Name.Contains('.', StringComparison.Ordinal);
 
     /// <summary>As in Redis 7.0, scripts do not have the commands whose purpose is to block.</summary>
-    public bool IsForScripts => IsForClients && (BlockingOf is null || Use == KeyUse.Read);
+    public bool IsForScripts => IsForClients && (BlockingOf is null || BlocksByOption);
+
+    /// <summary>True if it blocks only when an option says so.</summary>
+    internal bool BlocksByOption { get; init; }
 
     /// <summary>Runs the command without blocking. An error is its reply, and leaves nothing half done.</summary>
     internal async Sliced<RedisReply> Answer(BucketDraft bucket, Arguments args)

@@ -195,12 +195,13 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
         var commands = new RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, seed, IsAtomic: true)
         {
             ReplyBytesMax = ReplyBytesMax,
+            IsMemoryFull = !Room.ForKey,
         };
-        return Run(DataType.Map, key, commands, context);
+        return Run(DataType.Map, key, commands, context, command.IsUnwatched);
     }
 
     /// <summary>Runs an operation on one key.</summary>
-    public async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext ofOperation)
+    public async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext ofOperation, bool isUnwatched = false)
     {
         var before = drafts.Deltas.Count;
         var tree = drafts.TreeOf(key);
@@ -215,7 +216,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
         var staged = await drafts.Run(type, home, operation, ofOperation, slicer);
         if (drafts.Deltas.Count == before || key.IsHidden) return staged;
 
-        await Unmark(key);
+        if (!isUnwatched) await Unmark(key);
         if (home != key) await DropAliasesAround(home);
         return staged;
     }

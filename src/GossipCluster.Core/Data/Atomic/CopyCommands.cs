@@ -114,6 +114,7 @@ internal static class CopyCommands
                 var append = KeyStep.Of("X.APPEND", to, WordOf(await bucket.Call("X.LAST", from)));
                 await bucket.Call(append);
                 await Add(bucket, append, WordsOf(await bucket.Call("X.GET", from)), wordsInItem: 1);
+                await bucket.Call("X.SETROWS", to, [.. WordsOf(await bucket.Call("X.ROWS", from))]);
                 break;
             case var type:
                 throw new UnreachableException($"No copy of a {type}.");

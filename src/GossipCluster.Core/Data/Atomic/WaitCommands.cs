@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -8,29 +9,13 @@ namespace GossipCluster.Core.Data.Atomic;
 internal static class WaitCommands
 {
     public const string Ready = "KEYS.READY";
+    public const string GroupReady = "GROUP.READY";
 
     public static BucketCommand[] All =>
     [
-        new("XREAD", -4, KeyUse.Read, (bucket, args) => Read(bucket, StreamRead.Of(args)))
-        {
-            BlockingOf = args => StreamRead.Of(args).Blocking,
-        },
-        StreamInfo.Command,
         new(Ready, -3, KeyUse.Read, FindReady),
+        new(GroupReady, -3, KeyUse.Read, FindUndelivered),
     ];
-
-    private static async Sliced<RedisReply> Read(BucketDraft bucket, StreamRead read)
-    {
-        List<RedisReply> found = [];
-        foreach (var (key, id) in read.Keys.Zip(read.Ids))
-        {
-            var after = id.Span is [(byte)'$'] ? WordOf(await bucket.Call(Blocking.LastId, key)) : id;
-            var entries = (Aggregate)await bucket.Call("X.AFTER", key, after, RedisText.WordOf(read.Count));
-            if (entries.Items.Count > 0) found.Add(Many([Of(key), entries]));
-        }
-
-        return found.Count == 0 ? Pop.Nothing : new Aggregate(found, ReplyShape.MapOfPairs);
-    }
 
     /// <summary>Each key is followed by the type that it must have, or by the id after which its stream must have an entry.</summary>
     private static async Sliced<RedisReply> FindReady(BucketDraft bucket, Arguments args)
@@ -48,36 +33,19 @@ internal static class WaitCommands
         return Of(false);
     }
 
-    private sealed record StreamRead(ReadOnlyMemory<byte>[] Keys, ReadOnlyMemory<byte>[] Ids, long Count, TimeSpan? Timeout)
+    /// <summary>Takes a group, the entries of one read, and streams. Replies how many such reads would find entries.</summary>
+    private static async Sliced<RedisReply> FindUndelivered(BucketDraft bucket, Arguments args)
     {
-        public Blocking? Blocking => Timeout is { } timeout ? new Blocking(Keys, "stream", timeout) { Ids = Ids } : null;
-
-        public static StreamRead Of(Arguments args)
+        var group = args.Next();
+        var count = args.NextPositive("count");
+        var keys = args.Rest();
+        foreach (var key in keys)
         {
-            var count = 0L;
-            TimeSpan? timeout = null;
-            while (!args.Take("STREAMS"))
-            {
-                if (args.Take("COUNT")) count = args.NextInteger();
-                else if (args.Left > 1 && args.Take("BLOCK")) timeout = ReadTimeout(args);
-                else if (args.Left > 2 && args.Take("GROUP")) throw OnlyForGroups("GROUP");
-                else throw args.Take("NOACK") ? OnlyForGroups("NOACK") : RedisCommandException.Syntax;
-            }
-
-            if (args.Left == 0) throw RedisCommandException.Syntax;
-            if (args.Left % 2 != 0)
-                throw new RedisCommandException(
-                    "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
-
-            var keys = args.Next(args.Left / 2);
-            return new StreamRead(keys, args.Rest(), count > 0 ? count : long.MaxValue, timeout);
+            var entries = (Whole)await bucket.Call(DeliveryCommands.CountNew, key, group);
+            if (entries.Value > 0) return Of(1 + ((entries.Value - 1) / count));
         }
 
-        private static RedisCommandException OnlyForGroups(string option) =>
-            new($"ERR The {option} option is only supported by XREADGROUP. You called XREAD instead.");
-
-        private static TimeSpan ReadTimeout(Arguments args) => RedisText.IntegerOf(args.Next().Span) is { } milliseconds
-            ? Pop.TimeoutOf(milliseconds / 1000.0)
-            : throw new RedisCommandException("ERR timeout is not an integer or out of range");
+        bucket.Awaited = Array.ConvertAll(keys, bucket.KeyOf);
+        return Of(false);
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Frozen;
 using System.Text;
+using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Redis;
@@ -75,6 +76,9 @@ public sealed class KeyCommand
 
     /// <summary>True if its key must be a stream. For all other commands, a stream has the wrong type.</summary>
     internal bool IsOnStream { get; init; }
+
+    /// <summary>True if its changes abort no transaction that watches the key, as in Redis.</summary>
+    internal bool IsUnwatched { get; init; }
 
     /// <summary>The name, as the first word of a call.</summary>
     internal byte[] Word => field ??= Encoding.ASCII.GetBytes(Name);

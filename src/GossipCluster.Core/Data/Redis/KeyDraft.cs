@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -19,6 +20,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     private bool _isWhole;
     private bool _isAtomic;
     private Action<OperationStager, double>? _stageOldShare;
+    private Predicate<Capability>? _hasMemberWithout;
     private ulong _random;
 
     public Key Key => _key;
@@ -49,6 +51,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
 
     public long Credit => 0;
 
+    /// <inheritdoc cref="RunCommands.IsMemoryFull"/>
+    public bool IsMemoryFull { get; private set; }
+
     /// <summary>The size of one reply.</summary>
     public long ReplyBytesMax { get; private set; }
 
@@ -77,6 +82,8 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         _isAtomic = key.IsAtomic;
         _stageOldShare = context.StageOldShare;
         ReplyBytesMax = run.ReplyBytesMax;
+        IsMemoryFull = run.IsMemoryFull;
+        _hasMemberWithout = context.HasMemberWithout;
         Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
         return Restart(tree, run);
@@ -106,6 +113,8 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     public KeyView As(DataType type) => View.Type is not { } actual || (actual == type && View.IsStream == WantsStream)
         ? View
         : throw new RedisCommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
+
+    public bool AllNodesHave(Capability capability) => _hasMemberWithout?.Invoke(capability) != true;
 
     public ScoredMember? Find(DataType type, ReadOnlyMemory<byte> name) => As(type).Find(type, name);
 
@@ -154,7 +163,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     public int Random(int count) => (int)((_random = XxHash3.HashToUInt64([], unchecked((long)_random))) % (ulong)count);
 
     /// <summary>Applies an operation to the whole key. Without a time to live, an existing key keeps its own.</summary>
-    public async Sliced Apply(Operation operation, TimeSpan? timeToLive = null)
+    public async Sliced Apply(Operation operation, TimeSpan? timeToLive = null, bool fitsFullKey = false)
     {
         var step = new WriteContext(_time, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive))
         {
@@ -162,7 +171,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
             HasCondition = HasCondition && !_isAtomic,
             StageOldShare = _stageOldShare,
         };
-        if (await _steps!.Add(operation, step, _view?.Notes) is { } error)
+        if (await _steps!.Add(operation, step, _view?.Notes, fitsFullKey) is { } error)
         {
             var isOfSize = error.Problem is OperationProblem.TooLarge or OperationProblem.BadField;
             throw isOfSize ? TooLarge($"ERR {error.Sentence}") : new RedisCommandException($"ERR {error.Sentence}");

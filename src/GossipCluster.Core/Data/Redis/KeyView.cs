@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 
@@ -122,7 +123,7 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
             if (HasContent(Paths[i])) used = [.. used, Fields[i]];
         }
 
-        if (IsStream) used = [.. used, StreamField];
+        if (IsStream) used = [.. used, .. StreamView.UsedFields(this)];
         return HasContent(HllHashPath) ? [.. used, HllHashField] : used;
     }
 

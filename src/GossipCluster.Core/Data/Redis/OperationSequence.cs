@@ -56,11 +56,12 @@ internal sealed class OperationSequence(ReplicaTable table, DeltaBuilder delta, 
     }
 
     /// <summary>Adds an operation. If it is refused, the earlier ones stay. Pass the notes of the key, if they were read.</summary>
-    public async Sliced<OperationError?> Add(Operation operation, WriteContext context, KeyNotes? notes)
+    /// <remarks>With <paramref name="fitsFullKey"/>, the caller limits how much it adds to a key that has its greatest size.</remarks>
+    public async Sliced<OperationError?> Add(Operation operation, WriteContext context, KeyNotes? notes, bool fitsFullKey = false)
     {
         await ApplyStep();
         var bytesMax = limits.HugeKeyBytesMax;
-        var isTooLarge = _tree.ByteCount > bytesMax && !operation.OnlyRemoves && operation is not Operation.Delete;
+        var isTooLarge = _tree.ByteCount > bytesMax && !fitsFullKey && !operation.OnlyRemoves && operation is not Operation.Delete;
         var error = OperationValidator.Check(DataType.Map, operation, limits)
             ?? (isTooLarge ? OperationError.KeyTooLarge(_tree.ByteCount, bytesMax, DataType.Map) : null)
             ?? await stager.Stage(_tree, DataType.Map, operation, context, _self, DotSet.Empty, _slicer, notes);

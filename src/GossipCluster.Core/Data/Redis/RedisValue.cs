@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Redis;
@@ -39,7 +40,11 @@ public abstract record RedisValue
     {
         var elements = (key[new FieldName(DataType.List, KeyView.Value)] as DataValue.Elements)?.Items ?? [];
         StreamEntry[] entries = [.. elements.Select(StreamEntry.TryRead).OfType<StreamEntry>()];
-        return StreamId.TryParse(last.Value.Span) is { } id && entries.Length == elements.Count ? new StreamEntries(id, entries) : null;
+        if (StreamId.TryParse(last.Value.Span) is not { } id || entries.Length != elements.Count) return null;
+
+        var removals = key[StreamRemovals.Field] is DataValue.Register text ? StreamRemovals.Parse(text.Value.Span) : default;
+        var groups = ConsumerGroup.TryReadAll((key[GroupTable.Field] as DataValue.Elements)?.Items ?? []);
+        return groups is null ? null : new StreamEntries(id, entries, removals, groups);
     }
 
     private static List<(ReadOnlyMemory<byte>, ReadOnlyMemory<byte>)> FieldsOf(DataValue.Map hash) =>
@@ -73,7 +78,9 @@ public abstract record RedisValue
     public sealed record Members(string Type, DataValue Content) : RedisValue(Type);
 
     /// <summary>A stream. Its last id may be that of an entry that was deleted.</summary>
-    public sealed record StreamEntries(StreamId LastId, IReadOnlyList<StreamEntry> Entries) : RedisValue("stream");
+    public sealed record StreamEntries(
+        StreamId LastId, IReadOnlyList<StreamEntry> Entries, StreamRemovals Removals, IReadOnlyList<ConsumerGroup> Groups)
+        : RedisValue("stream");
 
     /// <summary>A HyperLogLog. One that came from another server names the hash function of that server.</summary>
     public sealed record HyperLogLog(DataValue.Hll Content, string? HashFunctionName) : RedisValue("hyperloglog");

@@ -35,6 +35,9 @@ public sealed record RunCommands(
     /// <summary>The size of one reply. It has no form on the wire: only replies that stay on their node can be larger.</summary>
     internal long ReplyBytesMax { get; init; } = KeyCommand.ReplyBytesMax;
 
+    /// <summary>True in an atomic bucket whose voters are full. It has no form on the wire either.</summary>
+    internal bool IsMemoryFull { get; init; }
+
     /// <inheritdoc/>
     public override bool IsRepeatable => OnlyReads;
 

@@ -52,20 +52,6 @@ internal readonly record struct FullView(BucketType Type, DateTimeOffset? Expire
         if (value is DataValue.Limit limit) json.Name("initial"u8).Number(limit.Initial);
     }
 
-    /// <summary>Each entry is an array: its id, and then fields and values in turn.</summary>
-    private static void Write(JsonBuffer json, RedisValue.StreamEntries stream)
-    {
-        json.Raw((byte)'{').Name("last_id"u8).String(stream.LastId.ToString()).Name("entries"u8).Raw((byte)'[');
-        foreach (var entry in stream.Entries)
-        {
-            json.Comma().Raw((byte)'[').String(entry.Id.ToString());
-            foreach (var word in entry.Words) json.Comma().Bytes(word.Span);
-            json.Raw((byte)']');
-        }
-
-        json.Raw("]}"u8);
-    }
-
     private static void Write(JsonBuffer json, RedisValue value)
     {
         switch (value)
@@ -82,7 +68,7 @@ internal readonly record struct FullView(BucketType Type, DateTimeOffset? Expire
                 Write(json, members.Content, allVersions: false);
                 break;
             case RedisValue.StreamEntries stream:
-                Write(json, stream);
+                RedisStreamJson.Write(json, stream);
                 break;
             case RedisValue.HyperLogLog hll:
                 Write(json, hll.Content, allVersions: false);

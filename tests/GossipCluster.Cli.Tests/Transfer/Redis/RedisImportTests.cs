@@ -42,11 +42,21 @@ public sealed class RedisImportTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
-    public async Task A_stream_with_consumer_groups_is_listed_as_not_copied()
+    public async Task Consumer_groups_arrive_with_their_pending_entries_and_idle_times()
     {
-        await Source.FillAsync("XGROUP CREATE events workers $ MKSTREAM");
+        await Source.FillAsync(
+            string.Join("; ", Enumerable.Range(1, 2500).Select(i => $"XADD s {i} n {i}")),
+            $"XGROUP CREATE s g 0; XREADGROUP GROUP g ann COUNT 2400 STREAMS s >; XCLAIM s g {Binary} 0 7 2300 IDLE 9000000 RETRYCOUNT 5",
+            $"XDEL s 3; XTRIM s MINID 2; XGROUP CREATE s {Binary} 9; XGROUP CREATECONSUMER s g idle; XGROUP CREATE empty g $ MKSTREAM");
+        await ImportAllAsync(2, null, "--atomic");
+        await Source.FillAsync("XACK s g 2222");
 
-        Assert.Contains("The stream has consumer groups", await ImportAsync(null, "--atomic"), StringComparison.Ordinal);
+        Assert.Contains("0 new, 1 replaced", await ImportAllAsync(2, null, "--atomic"), StringComparison.Ordinal);
+
+        await Ours.RunAsync("SELECT 16");
+        Assert.Matches(@" :9\d{6} :5\]\]$", await Ours.RunAsync("XPENDING s g 7 7 1"));
+        await AssertSameAsync("XINFO GROUPS s; XINFO GROUPS empty; XPENDING s g; XAUTOCLAIM s g bob 5000000 0 COUNT 1000");
+        await AssertSameAsync("XREADGROUP GROUP g ann STREAMS s s 0 >; XGROUP DELCONSUMER s g ann; XINFO GROUPS s");
     }
 
     [Fact]

@@ -2,7 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using GossipCluster.Core.Wire;
 
-namespace GossipCluster.Core.Data.Redis;
+namespace GossipCluster.Core.Data.Redis.Streams;
 
 /// <summary>The id of an entry of a stream: milliseconds in the upper half of the number, and a sequence number in the lower one.</summary>
 /// <param name="Number">Ids have the order of these numbers.</param>
@@ -15,6 +15,8 @@ public readonly record struct StreamId(UInt128 Number)
     }
 
     internal static RedisCommandException Invalid => new("ERR Invalid stream ID specified as stream command argument");
+
+    internal static StreamId Greatest => new(UInt128.MaxValue);
 
     internal ulong Milliseconds => (ulong)(Number >> 64);
 
@@ -36,9 +38,30 @@ public readonly record struct StreamId(UInt128 Number)
 
     internal static StreamId Parse(ReadOnlySpan<byte> text, ulong missingSequence = 0) => TryParse(text, missingSequence) ?? throw Invalid;
 
+    /// <summary>Also parses <c>-</c> and <c>+</c>.</summary>
+    internal static StreamId ParseOrEnd(ReadOnlySpan<byte> text, ulong missingSequence = 0) => text switch
+    {
+        [(byte)'-'] => default,
+        [(byte)'+'] => Greatest,
+        _ => Parse(text, missingSequence),
+    };
+
+    /// <summary>Parses one end of a range, and returns the outermost id that the range includes.</summary>
+    internal static StreamId ParseBound(ReadOnlySpan<byte> text, bool isUpper)
+    {
+        var missingSequence = isUpper ? ulong.MaxValue : 0;
+        if (text is not [(byte)'(', _, ..]) return ParseOrEnd(text, missingSequence);
+
+        var id = Parse(text[1..], missingSequence).Number;
+        if (isUpper) return id > 0 ? new StreamId(id - 1) : throw new RedisCommandException("ERR invalid end ID for the interval");
+        return id < UInt128.MaxValue ? new StreamId(id + 1) : throw new RedisCommandException("ERR invalid start ID for the interval");
+    }
+
     private static ulong? NumberOf(ReadOnlySpan<byte> text)
     {
-        var digits = text is [(byte)'+', .. var rest] ? rest : text;
+        // Like Redis, this allows white space before the number.
+        var signed = text.TrimStart(" \t\n\v\f\r"u8);
+        var digits = signed is [(byte)'+', .. var rest] ? rest : signed;
         return Utf8Parser.TryParse(digits, out ulong number, out var length) && length == digits.Length ? number : null;
     }
 }

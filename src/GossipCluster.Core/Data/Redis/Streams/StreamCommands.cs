@@ -1,11 +1,10 @@
-using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
-namespace GossipCluster.Core.Data.Redis;
+namespace GossipCluster.Core.Data.Redis.Streams;
 
 /// <summary>Streams: a list of <see cref="StreamEntry"/>, and a register with the last id.</summary>
 /// <remarks>A reader continues after its last id, and would skip an entry merged in later. So only atomic buckets have them.</remarks>
@@ -20,9 +19,7 @@ internal static class StreamCommands
         Command("XADD", -5, Write, Add),
         Command("XTRIM", -4, Edit, Trim),
         Command("XDEL", -3, Edit, Delete),
-        Command(
-            "XSETID", -3, Edit, SetLastId,
-            "`ENTRIESADDED` and `MAXDELETEDID` are not supported. Changing the id aborts transactions that watch the stream."),
+        Unwatched("XSETID", -3, SetLastId),
         Command("XLEN", 2, Read, (key, _) => Collections.Count(key, List)),
         Command("XRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: false)),
         Command("XREVRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: true)),
@@ -30,36 +27,23 @@ internal static class StreamCommands
         Command("X.AFTER", 4, Read, After),
         Command("X.GET", 2, Read, async (key, _) => await Collections.Values(key, List, await key.Members(List))),
         Command("X.APPEND", -3, Write, (key, args) => Append(key, StreamId.Parse(args.Next().Span), args.Rest())),
+        Command("X.ROWS", 2, Read, (key, _) => ReadRows(key)),
+        Command("X.SETROWS", -3, Write, WriteRows),
+        .. GroupCommands.All,
+        .. DeliveryCommands.All,
+        .. ClaimCommands.All,
+        .. StreamInfo.All,
+        PendingCommand.Command,
     ];
 
-    private static KeyCommand Command(
-        string name, int arity, KeyUse use, Func<KeyDraft, Arguments, Sliced<RedisReply>> run, string? difference = null) =>
-        new(name, arity, use, run, difference) { IsOnlyAtomic = true, IsOnStream = true };
+    public static KeyCommand Command(string name, int arity, KeyUse use, Func<KeyDraft, Arguments, Sliced<RedisReply>> run) =>
+        new(name, arity, use, run) { IsOnlyAtomic = true, IsOnStream = true };
 
-    private static StreamId LastIdOf(KeyDraft key) => key.As(List).LastStreamId is { } text ? StreamId.Parse(text.Span) : default;
+    /// <summary>A command that changes no entry. It also runs while memory is short, so that consumers can empty the stream.</summary>
+    public static KeyCommand Unwatched(string name, int arity, Func<KeyDraft, Arguments, Sliced<RedisReply>> run) =>
+        new(name, arity, Edit, run) { IsOnlyAtomic = true, IsOnStream = true, IsUnwatched = true };
 
-    private static ReadOnlyMemory<byte> ElementOf(KeyDraft key, ScoredMember member) => WordOf(Collections.ValueOf(key, List, member));
-
-    /// <summary>The number of entries whose ids are less.</summary>
-    private static int RankOf(KeyDraft key, ImmutableSortedSet<ScoredMember> members, UInt128 id)
-    {
-        var low = 0;
-        for (var high = members.Count; low < high;)
-        {
-            var middle = (low + high) / 2;
-            if (StreamEntry.IdOf(ElementOf(key, members[middle]).Span).Number < id) low = middle + 1;
-            else high = middle;
-        }
-
-        return low;
-    }
-
-    private static int RankAfter(KeyDraft key, ImmutableSortedSet<ScoredMember> members, UInt128 id) =>
-        id == UInt128.MaxValue ? members.Count : RankOf(key, members, id + 1);
-
-    private static Sliced<RedisReply> Entries(KeyDraft key, IEnumerable<ScoredMember> members) => key.Many(members.Select(member =>
-        StreamEntry.TryRead(ElementOf(key, member))?.ToReply()
-        ?? throw new RedisCommandException("ERR The stream has an element that is not a stream entry. Was it changed over HTTP?")));
+    private static StreamId LastIdOf(KeyDraft key) => StreamView.LastIdOf(key.As(List));
 
     private static async Sliced<RedisReply> Add(KeyDraft key, Arguments args)
     {
@@ -109,76 +93,99 @@ internal static class StreamCommands
     private static async Sliced<RedisReply> Trim(KeyDraft key, StreamTrim trim)
     {
         await key.Refresh();
-        var members = await key.Members(List);
-        var excess = trim.IdMin is { } id ? RankOf(key, members, id.Number) : members.Count - trim.LengthMax!.Value;
-        var count = trim.CountOf(excess, members.Count);
-        return await Collections.Remove(key, List, members.Between((0, count)));
+        var stream = await StreamView.Of(key);
+        var excess = trim.IdMin is { } id ? stream.RankOf(id.Number) : stream.Length - trim.LengthMax!.Value;
+        var count = trim.CountOf(excess, stream.Length);
+        await StreamRemovals.Note(key, count, deleted: default);
+        return await Collections.Remove(key, List, stream.Members.Between((0, count)));
     }
 
     private static async Sliced<RedisReply> Delete(KeyDraft key, Arguments args)
     {
-        var members = await key.Members(List);
+        var stream = await StreamView.Of(key);
         if (!key.Exists) return Of(0);
 
-        var ids = args.Rest().Select(word => StreamId.Parse(word.Span).Number).Distinct();
-        return await Collections.Remove(key, List, ids.Select(Find));
-
-        ScoredMember? Find(UInt128 id) => members.Between((RankOf(key, members, id), RankAfter(key, members, id))).FirstOrDefault();
+        var ids = args.Rest().Select(word => StreamId.Parse(word.Span)).Distinct();
+        var ranks = await key.Slicer.ToList(ids.Select(stream.Find));
+        if (ranks.Max() is { } last) await StreamRemovals.Note(key, ranks.Count, stream.IdAt(last));
+        return await Collections.Remove(key, List, ranks.Select(rank => stream.Members[rank!.Value]));
     }
 
     private static async Sliced<RedisReply> SetLastId(KeyDraft key, Arguments args)
     {
         var id = StreamId.Parse(args.Next().Span);
-        if (args.Left > 1 && (args.Take("ENTRIESADDED") || args.Take("MAXDELETEDID")))
-            throw new RedisCommandException("ERR XSETID is refused with ENTRIESADDED or MAXDELETEDID. Only consumer groups need them.");
-
-        args.End();
-        var members = await key.Members(List);
+        var (added, deleted) = ReadCounts(args, id);
+        var stream = await StreamView.Of(key);
         if (!key.Exists) throw new RedisCommandException("ERR no such key");
-        if (RankAfter(key, members, id.Number) < members.Count)
+        if (stream.RankAfter(id.Number) < stream.Length)
             throw new RedisCommandException("ERR The ID specified in XSETID is smaller than the target stream top item");
+        if (added < stream.Length)
+            throw new RedisCommandException("ERR The entries_added specified in XSETID is smaller than the target stream length");
 
-        return id == LastIdOf(key) ? Ok : await Append(key, id, []);
+        var before = StreamRemovals.Of(key.View);
+        var after = new StreamRemovals((added - stream.Length) ?? before.Count, deleted == default ? before.DeletedMax : deleted);
+        if (after != before && !StreamView.MayHaveGroups(key)) throw GroupErrors.NeedsUpgrade;
+        if (id != LastIdOf(key)) await Append(key, id, []);
+        if (after != before) await after.Save(key);
+        return Ok;
+    }
+
+    /// <summary>Reads the options of XSETID.</summary>
+    private static (long? Added, StreamId Deleted) ReadCounts(Arguments args, StreamId last)
+    {
+        long? added = null;
+        StreamId deleted = default;
+        while (args.Left > 0)
+        {
+            if (args.Take("ENTRIESADDED")) added = args.NextInteger();
+            else if (args.Take("MAXDELETEDID")) deleted = StreamId.Parse(args.Next().Span);
+            else throw RedisCommandException.Syntax;
+
+            if (added < 0) throw new RedisCommandException("ERR entries_added must be positive");
+            if (deleted.Number > last.Number)
+                throw new RedisCommandException("ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id");
+        }
+
+        return (added, deleted);
     }
 
     private static async Sliced<RedisReply> Range(KeyDraft key, Arguments args, bool fromEnd)
     {
         var bounds = args.Next(2);
-        var first = BoundOf(bounds[fromEnd ? 1 : 0].Span, isUpper: false);
-        var last = BoundOf(bounds[fromEnd ? 0 : 1].Span, isUpper: true);
+        var first = StreamId.ParseBound(bounds[fromEnd ? 1 : 0].Span, isUpper: false);
+        var last = StreamId.ParseBound(bounds[fromEnd ? 0 : 1].Span, isUpper: true);
         var count = long.MaxValue;
         while (args.Take("COUNT")) count = Math.Max(0, args.NextInteger());
         args.End();
 
-        var members = await key.Members(List);
+        var stream = await StreamView.Of(key);
         if (count == 0 && key.Exists) return new Absent(IsArray: true);
 
-        var from = RankOf(key, members, first);
-        var to = RankAfter(key, members, last);
-        var ranks = fromEnd ? (members.Count - to, members.Count - from) : (from, to);
-        return await Entries(key, members.Between(ranks, fromEnd).Take(int.CreateSaturating(count)));
-    }
-
-    private static UInt128 BoundOf(ReadOnlySpan<byte> word, bool isUpper)
-    {
-        if (word is [(byte)'-']) return UInt128.Zero;
-        if (word is [(byte)'+']) return UInt128.MaxValue;
-
-        var isOpen = word is [(byte)'(', _, ..];
-        var id = StreamId.Parse(word[(isOpen ? 1 : 0)..], isUpper ? ulong.MaxValue : 0).Number;
-        if (!isOpen) return id;
-        if (isUpper) return id > 0 ? id - 1 : throw new RedisCommandException("ERR invalid end ID for the interval");
-        return id < UInt128.MaxValue ? id + 1 : throw new RedisCommandException("ERR invalid start ID for the interval");
+        var from = stream.RankOf(first.Number);
+        var to = stream.RankAfter(last.Number);
+        var ranks = fromEnd ? (stream.Length - to, stream.Length - from) : (from, to);
+        return await key.Many(stream.Members.Between(ranks, fromEnd).Take(int.CreateSaturating(count)).Select(stream.ReplyOf));
     }
 
     /// <summary>Up to so many entries after an id.</summary>
     private static async Sliced<RedisReply> After(KeyDraft key, Arguments args)
     {
-        var members = await key.Members(List);
-        var word = args.Next();
-        var id = word.Span is [(byte)'>'] ? throw new RedisCommandException(OnlyForGroups) : StreamId.Parse(word.Span);
+        var stream = await StreamView.Of(key);
+        var id = args.Take(">") ? throw new RedisCommandException(OnlyForGroups) : StreamId.Parse(args.Next().Span);
         var count = int.CreateSaturating(args.NextInteger());
-        return await Entries(key, members.Between((RankAfter(key, members, id.Number), members.Count)).Take(count));
+        return await key.Many(stream.Members.Between((stream.RankAfter(id.Number), stream.Length)).Take(count).Select(stream.ReplyOf));
+    }
+
+    /// <summary>For a copy: the removals, and then the rows of all groups.</summary>
+    private static Sliced<RedisReply> ReadRows(KeyDraft key) =>
+        key.Many(new GroupTable(key).Scan([]).Select(row => Of(row)).Prepend(Of(StreamRemovals.Of(key.View).ToString())));
+
+    private static async Sliced<RedisReply> WriteRows(KeyDraft key, Arguments args)
+    {
+        var removals = StreamRemovals.Parse(args.Next().Span);
+        if (removals != default) await removals.Save(key);
+        await new GroupTable(key).Apply(args.Rest().Select(row => (row, true)));
+        return Ok;
     }
 
     /// <summary>The id in XADD. The stream chooses each part that is null.</summary>

@@ -1,11 +1,11 @@
-namespace GossipCluster.Core.Data.Redis;
+namespace GossipCluster.Core.Data.Redis.Streams;
 
 /// <summary>The options of XADD and XTRIM that remove old entries. With <c>~</c>, they go in blocks, as in Redis.</summary>
 internal sealed class StreamTrim
 {
     // The defaults of Redis.
     private const long RoughLimit = 10_000;
-    private const int BlockCount = 100;
+    internal const int BlockCount = 100;
 
     private bool _isRough;
     private long? _limit;
