@@ -39,6 +39,7 @@
     - href: develop/offline-file.md
     - href: develop/offline-network.md
     - href: develop/scripts.md
+    - href: develop/redis-notifications.md
     - href: develop/import-export.md
     - href: develop/moving-from-redis.md
     - href: develop/moving-from-riak.md

@@ -33,7 +33,7 @@ internal sealed class NodeCapacities(
         yield return new(Capacity.Watchers, store.Watchers.Count, store.Watchers.Max);
         yield return new(Capacity.WaitingDevices, syncs.Waiting.Count, syncs.Waiting.Max);
         yield return new(Capacity.AwaitedKeys, pops?.CountKeys() ?? 0, RedisLimits.AwaitedKeysMax);
-        yield return new(Capacity.Patterns, channels?.Totals().Patterns ?? 0, RedisLimits.PatternsMax);
+        yield return new(Capacity.Patterns, channels?.CountOf(TopicKind.Pattern) ?? 0, RedisLimits.PatternsMax);
     }
 
     private CapacityUse[] OfMetadata()

@@ -6,6 +6,7 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Node.Redis.Notifications;
 using GossipCluster.Node.Settings;
 
 namespace GossipCluster.Node;
@@ -36,6 +37,8 @@ internal static class NodeComposition
         var settings = services.GetRequiredService<NodeSettings>();
         var metadata = HoconOptions.Read<MetadataOptions>(settings.Config, []);
         var cluster = services.GetRequiredService<NodeCluster>();
+        var broadcasts = new Actors.Links.Broadcasts();
+        var events = AttachRedis(services, broadcasts);
         var parts = new NodeParts(
             node, services.GetRequiredService<ClusterDirectory>(), services.GetRequiredService<NodeStore>(), metadata.DistributedData ? DistributedData.Get(system).Replicator : null)
         {
@@ -44,7 +47,7 @@ internal static class NodeComposition
             Frames = system.Settings.Setup.Get<Network.TransportSetup>().Value.Frames,
             Shards = HoconOptions.Read<ShardOptions>(settings.Config, []) with
             {
-                Replica = new() { Features = new(Actors.Scripts.LuaEngine.Shared) },
+                Replica = new() { Features = new(Actors.Scripts.LuaEngine.Shared, events) },
                 Repair = settings.Repair,
                 Audit = HoconOptions.Read<AuditOptions>(settings.Config, []),
                 Feeds = services.GetRequiredService<Actors.Feeds.WatchOptions>().Limits,
@@ -53,6 +56,7 @@ internal static class NodeComposition
             Dissemination = HoconOptions.Read<Actors.Dissemination.DisseminationSettings>(settings.Config, []),
             Membership = HoconOptions.Read<MembershipOptions>(settings.Config, []),
             History = history,
+            Broadcasts = broadcasts,
             Loads = cluster.Loads,
             MemoryReports = cluster.MemoryReports,
             RemoveDeadAfter = settings.RemoveDeadAfter,
@@ -61,8 +65,6 @@ internal static class NodeComposition
             Health = services.GetRequiredService<PartHealth>(),
         };
         cluster.Attach(system);
-        services.GetService<Redis.Channels>()?.Attach(parts.Broadcasts);
-        services.GetService<Redis.RedisListener>()?.Scripts.Attach(parts.Broadcasts);
         services.GetRequiredService<Actors.Runtime.NodeRuntimeView>().Attach(system);
         system.ActorOf(Props.Create<UndeliveredActor>(), "gossip-undelivered");
         var root = system.ActorOf(NodeActor.CreateProps(parts), "gossip");
@@ -78,5 +80,16 @@ internal static class NodeComposition
             return Akka.Done.Instance;
         });
         return root;
+    }
+
+    /// <summary>Connects the Redis port, if there is one, to the other nodes. Returns where the shards report their events.</summary>
+    private static EventSender AttachRedis(IServiceProvider services, Actors.Links.Broadcasts broadcasts)
+    {
+        services.GetService<Redis.Channels>()?.Attach(broadcasts);
+        services.GetService<Redis.RedisListener>()?.Scripts.Attach(broadcasts);
+        services.GetService<Redis.SubscriberCounts>()?.Attach(broadcasts);
+        var publisher = services.GetService<EventPublisher>();
+        publisher?.Attach(broadcasts);
+        return new EventSender(services.GetRequiredService<EventSetting>(), broadcasts, publisher);
     }
 }

@@ -85,6 +85,7 @@ internal static partial class NodeHost
 
         builder.Services.AddSingleton(new AccessTokens(() => directory.Table, settings.NeedsTokens ? settings.Secret : null, clock));
         builder.Services.AddGossipClusterHttp(settings.Http with { AnswersOnLoop = embedder is null });
+        builder.Services.AddSingleton<Redis.Notifications.EventSetting>();
         if (options.Redis.Length > 0) Redis.RedisListener.AddTo(builder.Services);
         if (settings.Testing.LinkFaults) builder.Services.AddSingleton<LinkFaults>();
         if (Environment.GetEnvironmentVariable(Commands.Nodes.DevFile.Variable) is { Length: > 0 } devFile)

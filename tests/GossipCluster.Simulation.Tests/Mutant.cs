@@ -290,4 +290,7 @@ public enum Mutant
 
     /// <summary>Memory: a replica without room drops items that a write has replaced, although it lacks the new ones.</summary>
     ReplacedIsRemoved,
+
+    /// <summary>Events: a replica reports an expiry without asking whether the key was renewed elsewhere.</summary>
+    ExpiryUnconfirmed,
 }

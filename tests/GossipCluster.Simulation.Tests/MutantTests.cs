@@ -83,7 +83,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         [
             Mutant.None, Mutant.NoBarrier, Mutant.OldBarrier, Mutant.ExpiredByOwnClock, Mutant.LoneSeedIsTheCluster,
             Mutant.ResetIgnoresFolds, Mutant.FallbacksUnlisted, Mutant.ClocksAlike, Mutant.RefusedDiskCounts,
-            Mutant.EarlyIsElsewhere, Mutant.ReadsWhatItHas,
+            Mutant.EarlyIsElsewhere, Mutant.ReadsWhatItHas, Mutant.ExpiryUnconfirmed,
             .. KnownSeeds.Keys, .. DirectedChains.All.Keys, .. LimitTests.Mutants, .. RegionTests.Mutants,
             .. Shards.Hosting.PrimaryRoomTests.Mutants, Mutant.ReplacedIsRemoved,
         ];

@@ -16,6 +16,8 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 {
     public override Action<OperationStager, double>? StageOldShare => world.Plan.HasOlderCounters ? OldShares.StageCount : null;
 
+    public override bool MayReportExpiries(bool isCaughtUp) => isCaughtUp || world.Mutant == Mutant.ExpiryUnconfirmed;
+
     public override ReplicaProtocol ProtocolFor(
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options)
     {

@@ -9,6 +9,8 @@ namespace GossipCluster.Actors.Links;
 /// <code>
 /// message := 00 number(8)      please confirm
 ///          | 01 number(8)      all before that request is handled
+///          | FE number(8) topic bytes      a question. A request to confirm follows, so a node need not know the topic
+///          | FF number(8) bytes            its answer
 ///          | topic bytes
 /// </code>
 /// </remarks>
@@ -16,6 +18,9 @@ internal sealed class BroadcastActor : ReceiveActor
 {
     private const byte Request = 0;
     private const byte Confirmation = 1;
+    private const byte Question = 0xFE;
+    private const byte Answer = 0xFF;
+    private const int HeadBytes = 1 + sizeof(long);
 
     private readonly IActorRef _links;
     private readonly Broadcasts _broadcasts;
@@ -29,7 +34,7 @@ internal sealed class BroadcastActor : ReceiveActor
         _broadcasts = broadcasts;
 
         Receive<Send>(send => SendToAll(send.Message));
-        Receive<Confirm>(confirm => AskAll(confirm.Done));
+        Receive<Confirm>(AskAll);
         Receive<LinkProtocol.Delivered>(delivered => Handle(delivered.From, delivered.Body));
         Receive<LinkProtocol.ReachabilityChanged>(SetReachable);
     }
@@ -51,15 +56,16 @@ internal sealed class BroadcastActor : ReceiveActor
     private void SendTo(NodeName peer, byte[] message) =>
         _links.Tell(new LinkProtocol.Send(peer, MessageKind.Broadcast, Lane.Background, message));
 
-    private void AskAll(TaskCompletionSource done)
+    private void AskAll(Confirm confirm)
     {
-        var waiting = new Waiting(++_lastNumber, [.. _reachable], done);
+        var waiting = new Waiting(++_lastNumber, [.. _reachable], confirm.Done, confirm.Answers);
         _waiting.Add(waiting);
 
-        var request = new byte[1 + sizeof(long)];
+        var request = new byte[HeadBytes];
         request[0] = Request;
         BinaryPrimitives.WriteInt64LittleEndian(request.AsSpan(1), waiting.Number);
-        foreach (var peer in waiting.Missing) SendTo(peer, request);
+        if (confirm.Question is { } question) SendToAll([Question, .. request.AsSpan(1), .. question]);
+        SendToAll(request);
         EndComplete();
     }
 
@@ -73,11 +79,21 @@ internal sealed class BroadcastActor : ReceiveActor
             case [Confirmation, .. { Length: sizeof(long) } number]:
                 StopWaitingFor(from, BinaryPrimitives.ReadInt64LittleEndian(number));
                 break;
+            case [Question, ..] when message.Length > HeadBytes:
+                var answer = _broadcasts.AnswerTo((BroadcastTopic)message.Span[HeadBytes], message[(HeadBytes + 1)..]);
+                if (answer is not null) SendTo(from, [Answer, .. message.Span[1..HeadBytes], .. answer]);
+                break;
+            case [Answer, ..] when message.Length >= HeadBytes:
+                TakeAnswer(BinaryPrimitives.ReadInt64LittleEndian(message.Span[1..]), message[HeadBytes..]);
+                break;
             case [var topic, ..]:
                 _broadcasts.Deliver((BroadcastTopic)topic, message[1..]);
                 break;
         }
     }
+
+    private void TakeAnswer(long number, ReadOnlyMemory<byte> answer) =>
+        _waiting.Find(waiting => waiting.Number == number)?.Answers.Add(answer.ToArray());
 
     private void SetReachable(LinkProtocol.ReachabilityChanged changed)
     {
@@ -107,7 +123,14 @@ internal sealed class BroadcastActor : ReceiveActor
     internal sealed record Send(byte[] Message) : INoSerializationVerificationNeeded;
 
     /// <summary>From <see cref="Broadcasts"/>: complete this when they have handled all earlier messages.</summary>
-    internal sealed record Confirm(TaskCompletionSource Done) : INoSerializationVerificationNeeded;
+    internal sealed record Confirm(TaskCompletionSource Done) : INoSerializationVerificationNeeded
+    {
+        /// <summary>A topic and its bytes; null if there is no question.</summary>
+        public byte[]? Question { get; init; }
 
-    private sealed record Waiting(long Number, HashSet<NodeName> Missing, TaskCompletionSource Done);
+        /// <summary>The caller may read them once the actor has completed <see cref="Done"/>.</summary>
+        public List<byte[]> Answers { get; } = [];
+    }
+
+    private sealed record Waiting(long Number, HashSet<NodeName> Missing, TaskCompletionSource Done, List<byte[]> Answers);
 }

@@ -43,6 +43,8 @@ internal static class ChangeDecision
             case MetadataProtocol.PutToken put:
                 error = RefuseToken(table, put);
                 return error is null ? Replace(table, put.EntryName, put.Token.ToValue(), self) : (null, error);
+            case MetadataProtocol.PutSetting put:
+                return Replace(table, put.EntryName, Encoding.UTF8.GetBytes(put.Value), self);
             case MetadataProtocol.NoteLoad load:
                 return (EntryOf(load, table, self), null);
             case MetadataProtocol.NoteBackup note:

@@ -66,6 +66,13 @@ public static class MetadataProtocol
         public string EntryName => MetadataName.Token(Id);
     }
 
+    /// <summary>Changes a setting of the whole cluster.</summary>
+    public sealed record PutSetting(string Name, string Value) : ICommand
+    {
+        /// <inheritdoc/>
+        public string EntryName => MetadataName.SettingPrefix + Name;
+    }
+
     /// <summary>Notes that a restore or an import begins.</summary>
     public sealed record NoteLoad(DateTimeOffset Now) : ICommand
     {

@@ -83,6 +83,7 @@ internal sealed class PendingChanges(NodeName self, TimeSpan confirmationWait)
 
     private static bool NeedsOtherNodes(MetadataEntry entry) => IsOfClients(entry)
         || entry.Name == MetadataName.History
+        || entry.Name.StartsWith(MetadataName.SettingPrefix, StringComparison.Ordinal)
         || entry.Name.StartsWith(MetadataName.OriginPrefix, StringComparison.Ordinal);
 
     private static bool IsOfClients(MetadataEntry entry) =>

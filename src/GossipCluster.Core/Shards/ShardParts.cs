@@ -80,7 +80,7 @@ internal sealed class ShardParts
         Subscriptions = Add(new FeedSubscriptions(shard, Replicas));
 
         Add(new IdUpkeep(shard, Replicas, ballots));
-        Reclaiming = Add(new Reclaiming(shard, Replicas, Syncs));
+        Reclaiming = Add(new Reclaiming(shard, Replicas, Syncs, Add(new ExpiryReports(shard))));
         Add(new MissedRemoves(shard, Replicas));
         Add(new StalledTransfers(shard, Replicas));
         var oldSlots = Add(new OldSlots(shard, Replicas, ballots));

@@ -1,4 +1,3 @@
-using System.Text;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Core.Data.Redis.RedisReply;
@@ -13,63 +12,97 @@ internal static class ChannelCommands
 
     public static RedisCommand[] All =>
     [
-        RedisCommand.Local("SUBSCRIBE", -2, (client, args) => Subscribe(client, args, isPattern: false), ClientState.Subscribed),
-        RedisCommand.Local("PSUBSCRIBE", -2, (client, args) => Subscribe(client, args, isPattern: true), ClientState.Subscribed),
-        RedisCommand.Local("UNSUBSCRIBE", -1, (client, args) => Unsubscribe(client, args, isPattern: false), ClientState.Subscribed),
-        RedisCommand.Local("PUNSUBSCRIBE", -1, (client, args) => Unsubscribe(client, args, isPattern: true), ClientState.Subscribed),
-        RedisCommand.Local(
-            "PUBSUB", -2, Inspect,
-            difference: "Supports only `CHANNELS`, `NUMSUB` and `NUMPAT`. They cover only the clients of the node that answers.")
-            with { FollowsKeys = true },
-        new("PUBLISH", 3, "Subscribers on all reachable nodes get the message, but the reply counts only those on the node that answers.")
-            { Run = PublishAsync, FollowsKeys = true, Admit = client => client.Require(Access.Write, Bucket) },
+        .. Subscribing("SUBSCRIBE", "UNSUBSCRIBE", TopicKind.Channel),
+        .. Subscribing("PSUBSCRIBE", "PUNSUBSCRIBE", TopicKind.Pattern),
+        .. Subscribing("SSUBSCRIBE", "SUNSUBSCRIBE", TopicKind.Sharded),
+        Publishing("PUBLISH", TopicKind.Channel),
+        Publishing("SPUBLISH", TopicKind.Sharded),
+        new("PUBSUB", -2, "`NUMSUB` and `SHARDNUMSUB` count on all reachable nodes, the others only on the node that answers. No `HELP`.")
+        {
+            Run = InspectAsync,
+            AlsoRuns = ClientState.Loading,
+            FollowsKeys = true,
+        },
     ];
 
-    private static Topic TopicOf(ReadOnlyMemory<byte> name, bool isPattern)
+    private static RedisCommand[] Subscribing(string begin, string end, TopicKind kind) =>
+    [
+        RedisCommand.Local(begin, -2, (client, args) => Subscribe(client, args, kind), ClientState.Subscribed),
+        RedisCommand.Local(end, -1, (client, args) => Unsubscribe(client, args, kind), ClientState.Subscribed),
+    ];
+
+    private static RedisCommand Publishing(string name, TopicKind kind) =>
+        new(name, 3, "Subscribers on all reachable nodes get the message, but the reply counts only those on the node that answers.")
+        {
+            Run = (client, args) => PublishAsync(client, new Publication(kind, args.Next(), args.Next())),
+            FollowsKeys = true,
+            Admit = client => client.Require(Access.Write, Bucket),
+        };
+
+    private static Topic TopicOf(ReadOnlyMemory<byte> name, TopicKind kind)
     {
         RedisLimits.Check(name.Length, RedisLimits.NameBytesMax, "bytes in a name");
-        if (isPattern) _ = new Glob(name);
-        return new Topic(Encoding.Latin1.GetString(name.Span), isPattern);
+        if (kind == TopicKind.Pattern) _ = new Glob(name);
+        return Topic.Of(name, kind);
     }
 
-    private static RedisReply? Subscribe(RedisConnection client, Arguments args, bool isPattern)
+    private static RedisReply? Subscribe(RedisConnection client, Arguments args, TopicKind kind)
     {
         client.Require(Access.Read, Bucket);
         if (client.Server.Memory.IsShort) throw client.Server.Memory.Refusal();
-        client.Server.Channels.Subscribe(client.Subscriber, [.. args.Rest().Select(name => TopicOf(name, isPattern))]);
+        client.Server.Channels.Subscribe(client.Subscriber, [.. args.Rest().Select(name => TopicOf(name, kind))]);
         return null;
     }
 
-    private static RedisReply? Unsubscribe(RedisConnection client, Arguments args, bool isPattern)
+    private static RedisReply? Unsubscribe(RedisConnection client, Arguments args, TopicKind kind)
     {
-        Topic[] topics = [.. args.Left > 0 ? args.Rest().Select(name => TopicOf(name, isPattern)) : client.Subscriber.Topics.Where(topic => topic.IsPattern == isPattern)];
+        Topic[] topics = args.Left > 0
+            ? [.. args.Rest().Select(name => TopicOf(name, kind))]
+            : [.. client.Subscriber.Topics.Where(topic => topic.Kind == kind)];
         foreach (var topic in topics) client.Server.Channels.Unsubscribe(client.Subscriber, topic);
-        if (topics.Length == 0) client.Subscriber.Confirm("unsubscribe", isPattern, Nil);
+        if (topics.Length == 0) client.Subscriber.Confirm("unsubscribe", kind, Nil);
         return null;
     }
 
-    private static async ValueTask<RedisReply?> PublishAsync(RedisConnection client, Arguments args)
+    private static async ValueTask<RedisReply?> PublishAsync(RedisConnection client, Publication message)
     {
-        var (channel, message) = (args.Next(), args.Next());
-        RedisLimits.Check(channel.Length, RedisLimits.NameBytesMax, "bytes in a name");
-        RedisLimits.Check(message.Length, RedisLimits.MessageBytesMax, "bytes in a message");
+        RedisLimits.Check(message.Channel.Length, RedisLimits.NameBytesMax, "bytes in a name");
+        RedisLimits.Check(message.Text.Length, RedisLimits.MessageBytesMax, "bytes in a message");
 
         // A channel can have thousands of subscribers, which is too much for an event loop.
         await Task.Yield();
-        return Of(await client.Server.Channels.PublishAsync(channel, message));
+        return Of(await client.Server.Channels.PublishAsync(message));
     }
 
-    private static RedisReply Inspect(RedisConnection client, Arguments args)
+    private static async ValueTask<RedisReply?> InspectAsync(RedisConnection client, Arguments args)
     {
         client.Require(Access.Read, Bucket);
-        var counts = client.Server.Channels.Counts();
-        var (subcommand, names) = (args.NextWord(), args.Rest());
-        return subcommand switch
+        var channels = client.Server.Channels;
+        return args.NextWord() switch
         {
-            "CHANNELS" => Many(counts.Keys.Where(topic => !topic.IsPattern && (names is not [var pattern] || new Glob(pattern).Matches(topic.Bytes.Span))).Select(topic => Of(topic.Bytes))),
-            "NUMSUB" => Many(names.SelectMany(name => new[] { Of(name), Of(counts.GetValueOrDefault(TopicOf(name, isPattern: false))) })),
-            "NUMPAT" => Of(counts.Keys.Count(topic => topic.IsPattern)),
-            _ => throw ConnectionCommands.Unknown(args, subcommand),
+            "CHANNELS" => List(channels, args, TopicKind.Channel),
+            "SHARDCHANNELS" => List(channels, args, TopicKind.Sharded),
+            "NUMSUB" => await CountAsync(client, args, TopicKind.Channel),
+            "SHARDNUMSUB" => await CountAsync(client, args, TopicKind.Sharded),
+            "NUMPAT" => Of(channels.CountOf(TopicKind.Pattern)),
+            var other => throw ConnectionCommands.Unknown(args, other),
         };
+    }
+
+    private static RedisReply List(Channels channels, Arguments args, TopicKind kind)
+    {
+        if (args.Left > 1) throw RedisCommandException.Subcommand("PUBSUB", args.Words[1]);
+
+        var pattern = args.Left > 0 ? new Glob(args.Next()) : null;
+        var names = channels.TopicsOf(kind).Select(topic => topic.Bytes);
+        return Many(names.Where(name => pattern?.Matches(name.Span) != false).Select(name => Of(name)));
+    }
+
+    private static async Task<RedisReply> CountAsync(RedisConnection client, Arguments args, TopicKind kind)
+    {
+        var names = args.Rest();
+        foreach (var name in names) RedisLimits.Check(name.Length, RedisLimits.NameBytesMax, "bytes in a name");
+        var counts = await client.Server.SubscriberCounts.CountAsync(names, kind);
+        return Many(names.SelectMany((name, i) => new[] { Of(name), Of(counts[i]) }));
     }
 }

@@ -17,7 +17,7 @@ internal static class ClientLine
         var clock = client.Server.Clock;
         var transaction = client.Transaction;
         var subscriptions = client.SubscriptionCount;
-        var patterns = subscriptions == 0 ? 0 : client.Server.Channels.PatternCountOf(client.Subscriber);
+        var subscriber = subscriptions == 0 ? null : client.Subscriber;
         var flags = $"{(subscriptions > 0 ? "P" : null)}{(transaction is null ? null : "x")}{(client.IsBlocked ? "b" : null)}";
         var queuedBytes = transaction?.Bytes ?? 0;
         var unreadBytes = client.Output.Bytes;
@@ -32,9 +32,9 @@ internal static class ClientLine
             ("idle", (long)clock.GetElapsedTime(client.ActiveAt).TotalSeconds),
             ("flags", flags.Length == 0 ? "N" : flags),
             ("db", client.Database),
-            ("sub", Math.Max(0, subscriptions - patterns)),
-            ("psub", patterns),
-            ("ssub", 0),
+            ("sub", subscriber?.CountOf(TopicKind.Channel) ?? 0),
+            ("psub", subscriber?.CountOf(TopicKind.Pattern) ?? 0),
+            ("ssub", subscriber?.CountOf(TopicKind.Sharded) ?? 0),
             ("multi", transaction?.Count ?? -1),
             ("qbuf", 0),
             ("qbuf-free", 0),

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
-using GossipCluster.Actors.Memory;
 using GossipCluster.Core.Data.Redis;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -27,10 +26,7 @@ internal static class ConnectionCommands
         RedisCommand.Local("SELECT", 2, Select),
         RedisCommand.Local("TIME", 1, (client, _) => Time(client.Server.Clock.GetUtcNow())) with { FollowsKeys = true },
         ClientCommand.Command,
-        RedisCommand.Local(
-            "CONFIG", -2, Config,
-            difference: "`SET` accepts only `slowlog-log-slower-than`. `GET` knows only the settings that `CONFIG GET *` lists.")
-            with { FollowsKeys = true },
+        ConfigCommand.Command,
         RedisCommand.Local(
             "COMMAND", -1, Command,
             difference: "Supports only `COUNT`, `INFO` without flags, and `LIST` without `ACLCAT`. `DOCS` returns an empty reply.")
@@ -135,27 +131,6 @@ internal static class ConnectionCommands
         var others = Math.Max(0, client.Batch.FewestCopies - 1 ?? 0);
         client.Batch.FewestCopies = null;
         return Of(others);
-    }
-
-    private static (string Name, string Value)[] SettingsOf(RedisConnection client) =>
-    [
-        ("databases", Text(client.DatabaseCount)), ("appendonly", "yes"), ("appendfsync", "always"), ("save", string.Empty),
-        ("maxmemory-policy", client.EvictionPolicy), ("timeout", "0"),
-        ("maxmemory", HeapUse.OfProcess.Use.WritableBytes.ToString(CultureInfo.InvariantCulture)),
-        ("maxclients", client.Server.ConnectionsMax.ToString(CultureInfo.InvariantCulture)),
-        (SlowLogCommand.ThresholdName, Text(SlowLogCommand.ThresholdOf(client.Server.SlowLog))),
-        ("slowlog-max-len", Text(Actors.Profiling.SlowLog.CountMax)),
-    ];
-
-    private static RedisReply Config(RedisConnection client, Arguments args)
-    {
-        var verb = args.NextWord();
-        if (verb == "SET" && args.Left == 2 && args.Take(SlowLogCommand.ThresholdName)) return SlowLogCommand.SetThreshold(client, args);
-        if (verb != "GET") throw Unknown(args, verb);
-        var patterns = Array.ConvertAll(args.Rest(), pattern => new Glob(pattern));
-        var found = SettingsOf(client)
-            .Where(setting => patterns.Any(pattern => pattern.Matches(Encoding.ASCII.GetBytes(setting.Name))));
-        return Many(found.SelectMany(setting => new[] { Of(setting.Name), Of(setting.Value) }), ReplyShape.Map);
     }
 
     private static RedisReply Command(RedisConnection client, Arguments args) => Command(RedisCommand.AllOf(client.IsAtomic), args);

@@ -2,6 +2,7 @@ using System.Globalization;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Notifications;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
@@ -62,7 +63,7 @@ internal static class DatabaseCommands
         {
             if (isAll) await FlushAllAsync(client);
             else if (client.IsAtomic) await AtomicCommands.FlushAsync(client, client.Bucket);
-            else await CountAsync(client, client.Bucket, "DEL");
+            else await FlushPlainAsync(client, client.Bucket);
             return Ok;
         }
         catch (RedisCommandException error)
@@ -76,10 +77,13 @@ internal static class DatabaseCommands
     {
         var keyspace = client.Server.Keyspace;
         var plain = client.FirstDatabase == 0 ? await keyspace.DatabasesAsync(isAtomic: false, client.Server.Stopping) : [];
-        foreach (var bucket in plain) await CountAsync(client, bucket, "DEL");
+        foreach (var bucket in plain) await FlushPlainAsync(client, bucket);
         foreach (var bucket in await keyspace.DatabasesAsync(isAtomic: true, client.Server.Stopping))
             await AtomicCommands.FlushAsync(client, bucket);
     }
+
+    private static Task<long> FlushPlainAsync(RedisConnection client, string bucket) =>
+        CountAsync(client, bucket, client.Server.Events.UsesEventSteps ? EventSteps.Flush : "DEL");
 
     /// <summary>Runs a command on every key, and adds up the replies.</summary>
     private static async Task<long> CountAsync(RedisConnection client, string bucket, string command)

@@ -24,7 +24,7 @@ internal static class InfoCommand
         ("Clients", client => Clients(client.Server)),
         ("Memory", Memory),
         ("Persistence", client => Persistence(client.Server.Keyspace.Status)),
-        ("Stats", client => Stats(client.Server, client.Server.Statistics, client.Server.Channels.Totals())),
+        ("Stats", client => Stats(client.Server, client.Server.Statistics, client.Server.Channels)),
         ("Replication", _ => [$"role:master", $"connected_slaves:0"]),
         ("CPU", _ => Cpu(Environment.CpuUsage)),
         ("Errorstats", client => [.. client.Server.Statistics.Errors().Select(ErrorLine)]),
@@ -103,11 +103,12 @@ internal static class InfoCommand
         $"aof_last_write_status:{(status.DiskTrouble.Length == 0 ? "ok" : "err")}",
     ];
 
-    private static FormattableString[] Stats(RedisListener server, RedisStatistics node, (int Channels, int Patterns) subscribed) =>
+    private static FormattableString[] Stats(RedisListener server, RedisStatistics node, Channels channels) =>
     [
         $"total_connections_received:{node.Connections}", $"total_commands_processed:{node.Counts.Commands}",
         $"keyspace_hits:{node.Counts.Hits}", $"keyspace_misses:{node.Counts.Misses}",
-        $"pubsub_channels:{subscribed.Channels}", $"pubsub_patterns:{subscribed.Patterns}",
+        $"pubsub_channels:{channels.CountOf(TopicKind.Channel)}", $"pubsub_patterns:{channels.CountOf(TopicKind.Pattern)}",
+        $"pubsubshard_channels:{channels.CountOf(TopicKind.Sharded)}",
         $"rejected_connections:{server.ConnectionsRefused}", $"total_error_replies:{node.ErrorCount}",
         $"expired_keys:{ReclaimedKeys.OfProcess.Expired}", $"evicted_keys:{ReclaimedKeys.OfProcess.Evicted}",
         $"evicted_clients:{server.Memory.Clients.Disconnected}",

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Notifications;
 
 namespace GossipCluster.Node.Redis;
 
@@ -19,13 +20,16 @@ internal static class MultiKeyCommands
     {
         Keys = command.Keys,
         Plan = args => command.Plan(args) is { Then: null } plan ? CommandPlan.Of(plan) : throw Transaction.Refusal(command.Name),
-        Run = command.Stores ? (client, args) => StoreAsync(client, command.Plan(args)) : null,
+        Run = command.Stores ? (client, args) => StoreAsync(client, command.Name, command.Plan(args)) : null,
     };
 
-    private static async ValueTask<RedisReply?> StoreAsync(RedisConnection client, KeyPlan read)
+    private static async ValueTask<RedisReply?> StoreAsync(RedisConnection client, string command, KeyPlan read)
     {
         var result = await client.RunAsync(CommandPlan.Of(read));
-        return read.Then is null ? result : await client.RunAsync(CommandPlan.Of(read.Then(result)));
+        if (read.Then is null) return result;
+
+        var store = read.Then(result);
+        return await client.RunAsync(CommandPlan.Of(client.Server.Events.UsesEventSteps ? EventSteps.For(command, store) : store));
     }
 
     private static CommandPlan SetIfMissing(Arguments args) => args.Pairs().ToArray() is [var (key, value)]

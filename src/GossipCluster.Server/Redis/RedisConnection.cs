@@ -29,7 +29,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     private RedisCommand? _lastCommand;
     private CommandTotals? _totals;
     private Subscriber? _subscriber;
-    private Queue<(ReadOnlyMemory<byte> Channel, ReadOnlyMemory<byte> Text)>? _unpublished;
+    private Queue<Publication>? _unpublished;
     private long _heldBytes;
 
     // After LOADING, redis-py and go-redis repeat a whole pipeline. So this changes only between pipelines, and never back.
@@ -43,7 +43,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     public ReplyBuffer Output { get; } = new(connection, server.Memory, server.Clock);
 
-    public Subscriber Subscriber => _subscriber ??= new Subscriber(Output);
+    public Subscriber Subscriber => _subscriber ??= new Subscriber(this);
 
     /// <summary>Unlike <see cref="Subscriber"/>, it is for any thread.</summary>
     public int SubscriptionCount => _subscriber?.Count ?? 0;
@@ -199,8 +199,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     }
 
     /// <summary>Takes a message of a script, which has checked its size and the permission.</summary>
-    public void PublishBeforeReply(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> text) =>
-        (_unpublished ??= []).Enqueue((channel, text));
+    public void PublishBeforeReply(Publication message) => (_unpublished ??= []).Enqueue(message);
 
     /// <summary>A client that stops in a large command or transaction is disconnected when others need its memory.</summary>
     private async ValueTask<ReadResult> WaitWithAsync(long heldBytes)
@@ -355,7 +354,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         if (reply is RedisReply.Failure && (isFollowed || _input.HasMore)) reply = CommandPlan.WithoutRetry(reply);
         if (reply is RedisReply.Failure error) server.Statistics.CountError(error.Text);
         if (reply.Size > LargeReplyBytes || _unpublished?.Count > 0) await Task.Yield();
-        while (_unpublished?.TryDequeue(out var message) == true) await server.Channels.PublishAsync(message.Channel, message.Text);
+        while (_unpublished?.TryDequeue(out var message) == true) await server.Channels.PublishAsync(message);
         if (Replies.Pass()) Output.Add(reply);
         if (Output.IsFull || Caller is null) await Output.DrainAsync();
     }

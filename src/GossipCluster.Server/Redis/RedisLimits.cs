@@ -68,6 +68,9 @@ internal static class RedisLimits
         "gossipcluster.redis.limits", () => Refusals.Select(limit => new Measurement<long>(limit.Value, new KeyValuePair<string, object?>("limit", limit.Key))),
         "{refusal}", "Commands and connections of Redis clients that were refused, by limit."));
 
+    /// <summary>For the keyspace events that a node has to send, and again for those that it has to publish.</summary>
+    public static long QueuedEventBytesMax => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 64;
+
     /// <summary>How many clients of this process were disconnected because they had too much unread output, or for too long.</summary>
     public static long OutputDisconnects => Refusals.GetValueOrDefault(SlowSubscriber) + Refusals.GetValueOrDefault(UnreadReplies);
 

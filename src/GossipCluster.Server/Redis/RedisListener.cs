@@ -4,6 +4,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Node.Network;
+using GossipCluster.Node.Redis.Notifications;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections;
@@ -18,7 +19,7 @@ internal sealed class RedisListener(
     NodeOptions options, HttpOptions http, Keyspace keyspace, Channels channels, AccessTokens tokens, AuditLog audit, RedisMemory memory,
     PopWaiters waiters, DatabaseSizes sizes, RedisStatistics statistics, AddressConnections connections, TimeProvider clock,
     IHostApplicationLifetime lifetime,
-    RequestProfile profile, KeyFrequencies frequencies)
+    RequestProfile profile, KeyFrequencies frequencies, EventSetting events, SubscriberCounts subscribers)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -35,6 +36,10 @@ internal sealed class RedisListener(
     public RedisStatistics Statistics => statistics;
 
     public Channels Channels => channels;
+
+    public SubscriberCounts SubscriberCounts => subscribers;
+
+    public EventSetting Events => events;
 
     public SlowLog SlowLog => profile.Slow;
 
@@ -65,6 +70,7 @@ internal sealed class RedisListener(
 
     public static void AddTo(IServiceCollection services) =>
         services.AddSingleton<RedisListener>().AddSingleton<Keyspace>().AddSingleton<Channels>().AddSingleton<RedisMemory>()
+            .AddSingleton<EventPublisher>().AddSingleton<SubscriberCounts>()
             .AddSingleton<PopWaiters>().AddSingleton<DatabaseSizes>().AddSingleton<RedisStatistics>().AddSingleton<KeyFrequencies>();
 
     /// <summary>Kestrel takes either URLs or endpoints, so this address is a URL too.</summary>

@@ -69,7 +69,7 @@ internal static class ScriptCommands
             throw new RedisCommandException($"CROSSSLOT In this database, a script can have only one key. {ScriptRefusals.Remedy}");
         onlyReads |= DeclaresNoWrites(script.Span);
         var mayPublish = !onlyReads && client.Caller!.May(Access.Write, Actors.Store.BucketType.Redis.Name, ChannelCommands.Bucket);
-        var rights = ScriptRights.None;
+        var rights = ScriptRights.Sharded;
         if (!client.Server.Memory.IsShort) rights |= ScriptRights.Grow;
         if (mayPublish) rights |= ScriptRights.Publish;
         if (client.FirstDatabase > 0) rights |= ScriptRights.AtomicPort;
@@ -89,7 +89,7 @@ internal static class ScriptCommands
         var items = (reply as Aggregate)?.Items ?? [reply];
         var result = items[0] is Failure unknown && !client.IsAtomic ? WithRemedy(unknown) : items[0];
         if (result is Failure failure) client.Server.Statistics.CountIfUnsupportedScript(failure.Text);
-        for (var i = 1; i < items.Count; i += 2) client.PublishBeforeReply(((Bulk)items[i]).Bytes, ((Bulk)items[i + 1]).Bytes);
+        for (var i = 1; i < items.Count; i += 2) client.PublishBeforeReply(Publication.OfScript(items[i], items[i + 1]));
         return ScriptResults.Unwrap(result);
     }
 

@@ -15,10 +15,14 @@ internal sealed partial class AuditLog(ILoggerFactory loggers, TimeProvider cloc
     private readonly ConcurrentDictionary<IPAddress, long> _refusals = new();
 
     /// <summary>Adds a change that was requested, and its outcome.</summary>
-    public void Add(HttpContext http, string change, string outcome)
+    public void Add(HttpContext http, string change, string outcome) =>
+        Add(http.Connection.RemoteIpAddress, http.User as Caller, change, outcome);
+
+    /// <inheritdoc cref="Add(HttpContext, string, string)"/>
+    public void Add(IPAddress? address, Caller? caller, string change, string outcome)
     {
-        var name = NameOf(http.User as Caller);
-        LogChange(name, http.Connection.RemoteIpAddress, change, outcome);
+        var name = NameOf(caller);
+        LogChange(name, address, change, outcome);
     }
 
     /// <summary>Adds a refusal: at most one each second for each address, so that a client cannot fill the log.</summary>

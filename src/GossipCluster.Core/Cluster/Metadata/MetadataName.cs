@@ -23,6 +23,9 @@ public static class MetadataName
     /// <summary>The <see cref="ClusterHistory"/>.</summary>
     public const string History = "history";
 
+    /// <summary>The prefix of settings that clients change for the whole cluster. Their values are text in UTF-8.</summary>
+    public const string SettingPrefix = "setting/";
+
     /// <summary>The prefix of ring entries.</summary>
     public const string RingPrefix = "ring/";
 

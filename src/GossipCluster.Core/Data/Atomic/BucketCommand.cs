@@ -78,6 +78,7 @@ public sealed class BucketCommand
 
         if (reply is RedisReply.Failure) await bucket.RollBack(before);
         else if (WatchCommands.AlwaysChanges(Name)) await WatchCommands.NoteChange(bucket, args.Words[1]);
+        if (bucket.Drafts.Events.Count > before.EventCount) BucketEvents.Rewrite(bucket, Name, args, before.EventCount);
         return reply;
     }
 

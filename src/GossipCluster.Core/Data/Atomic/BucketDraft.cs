@@ -224,6 +224,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>Takes back all changes since a savepoint. A key that has expired stays deleted, because the reply may show that.</summary>
     public async Sliced RollBack(Savepoint to)
     {
+        drafts.Events.Truncate(to.EventCount);
         if (!Rules.RollsBack || to.DeltaCount == drafts.Deltas.Count) return;
 
         await drafts.RollBack(to, slicer);

@@ -52,6 +52,7 @@ internal static class CopyCommands
 
         await bucket.Call("DEL", to);
         await bucket.Swap(source, bucket.KeyOf(to));
+        BucketEvents.NoteSwap(bucket, source);
     }
 
     private static async Sliced<RedisReply> Copy(BucketDraft bucket, Arguments args)

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Notifications;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -7,7 +8,8 @@ namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>Runs the Redis commands of one replica, in order. One that fails does not stop the others, as in Redis.</summary>
 internal sealed class CommandRunner(
-    ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts) : IWorkspace
+    ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts, KeyEnds ends)
+    : IWorkspace
 {
     // Other keys of the partition wait while commands run. See KeyDraft.Work.
     public const long PipelineWorkMax = 1 << 20;
@@ -21,12 +23,14 @@ internal sealed class CommandRunner(
     // Where the staged request began.
     private ItemTree _start;
     private DotSource _self;
+    private KeyEvent? _expiry;
 
     /// <summary>The <see cref="KeyDraft.Work"/> of the commands that have ended last.</summary>
     public long LastWork { get; private set; }
 
     public static CommandRunner Of(LocalWrites writes) => writes.Workspace(static (durable, delta, stager) =>
-        new CommandRunner(durable.Table, delta, stager, durable.Options.Limits, durable.Options.Features.Find<IScriptEngine>()));
+        new CommandRunner(
+            durable.Table, delta, stager, durable.Options.Limits, durable.Options.Features.Find<IScriptEngine>(), new KeyEnds(durable)));
 
     /// <summary>Runs commands on the staged items of a key, and leaves their effect in the delta builder. One call at a time.</summary>
     public Sliced<StageResult> Stage(
@@ -34,7 +38,12 @@ internal sealed class CommandRunner(
     {
         (_start, _self) = (tree, self);
         _steps.Start(key, tree, self, slicer);
-        return Run(TakeDraft().Start(key, tree, _steps, context, run, slicer), run);
+        var draft = TakeDraft().Start(key, tree, _steps, context, run, slicer);
+        if (ends.Sink?.WantsWrites(key) == true && !key.IsHidden) draft.Events = new CommandEvents(Aliases.NameOf(key, tree));
+
+        // A fallback may lack a renewal of the key.
+        _expiry = context.MayRemove ? ends.FreshExpiryOf(key, tree, draft.Now) : null;
+        return Run(draft, run);
     }
 
     /// <summary>Runs commands that only read. Others fail. While it is paused, the replica may do anything, also other reads.</summary>
@@ -106,9 +115,17 @@ internal sealed class CommandRunner(
         var error = run.IsAtomic ? RefuseTransaction(key, replies.AsSpan(0, count), isWhole: count == replies.Length) : null;
         if (error is null && key.IsStaged) await _steps.End();
         LastWork = key.Work;
+        var events = EventsOf(key);
         _idle = key.Release();
         if (error is not null) return new StageResult { Error = error };
-        return new StageResult { Result = new RedisReplies(count == replies.Length ? replies : replies[..count]) };
+        return new StageResult { Result = new RedisReplies(count == replies.Length ? replies : replies[..count]) { Events = events } };
+    }
+
+    private List<KeyEvent>? EventsOf(KeyDraft key)
+    {
+        var writes = key.Events?.All;
+        if (key.IsStaged && _expiry is { } expiry) return [expiry, .. writes ?? []];
+        return writes is [] ? null : writes;
     }
 
     /// <summary>Discards what a script has changed. A transaction is refused; a pipeline runs again, and ends at the script.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Frozen;
 using System.Text;
+using GossipCluster.Core.Data.Redis.Notifications;
 using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Slicing;
 
@@ -42,6 +43,7 @@ public sealed class KeyCommand
             .Concat(KeyVersion.Commands).Concat(SortCommands.All).Concat(ListEditCommands.All).Concat(StreamCommands.All)
             .Append(SizeCommand.Command)
             .Concat(Geo.GeoCommands.All)
+            .Concat(EventSteps.Commands)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>
@@ -80,6 +82,9 @@ public sealed class KeyCommand
     /// <summary>True if its changes abort no transaction that watches the key, as in Redis.</summary>
     internal bool IsUnwatched { get; init; }
 
+    /// <summary>False if its writes have no keyspace events, or only those of the commands that it runs.</summary>
+    internal bool HasEvents { get; init; } = true;
+
     /// <summary>The name, as the first word of a call.</summary>
     internal byte[] Word => field ??= Encoding.ASCII.GetBytes(Name);
 
@@ -103,7 +108,8 @@ public sealed class KeyCommand
         if (Name == ReplyRoom.Name) return await _run(key, args);
         if (Use == KeyUse.Edit || (Use == KeyUse.Read && !key.Exists)) key.RequireWholeKey();
         key.Guard?.Admit(this, args);
-        var reply = await _run(key, args);
+        var isObserved = key.Events is not null && HasEvents && Use != KeyUse.Read;
+        var reply = await (isObserved ? key.Events!.Observe(Name, _run, key, args) : _run(key, args));
         key.Guard?.Note(this, reply);
         key.Work += reply.Size;
         if (Use == KeyUse.Read) key.Require(reply.Size <= key.ReplyBytesMax ? reply : throw key.ReplyTooLarge);

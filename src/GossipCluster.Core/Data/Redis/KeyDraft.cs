@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Notifications;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
@@ -68,6 +69,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     /// <summary>Null unless the write <see cref="WriteContext.NeedsMoreThanMajority"/>.</summary>
     public RemovalGuard? Guard { get; private set; }
 
+    /// <summary>Null unless keyspace notifications report the writes to this key.</summary>
+    public CommandEvents? Events { get; set; }
+
     /// <summary>True once a command of the request has a condition, such as <c>SET NX</c>, a script or the check of a WATCH.</summary>
     public bool HasCondition { get; set; }
 
@@ -95,6 +99,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         (Work, Room, IsIncomplete, _random) = (0, run.Room > 0 ? run.Room : long.MaxValue, false, run.Seed);
         _view = new KeyView(tree, table, Now) { MayBeStream = _isAtomic };
         HasCondition = false;
+        Events?.All.Clear();
         if (Guard is not null) Guard = new RemovalGuard();
         return this;
     }
@@ -105,6 +110,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         _view = null;
         _index = null;
         Guard = null;
+        Events = null;
         Args.Start([]);
         return this;
     }

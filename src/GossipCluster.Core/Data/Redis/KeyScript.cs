@@ -7,7 +7,7 @@ internal sealed class KeyScript(KeyDraft key, bool mayWrite) : ScriptCall(key, m
 {
     public static KeyCommand[] Commands =>
     [
-        new("EVAL.WRITE", -5, KeyUse.Edit, (key, args) => Run(key, args, mayWrite: true)) { Decides = true },
+        new("EVAL.WRITE", -5, KeyUse.Edit, (key, args) => Run(key, args, mayWrite: true)) { Decides = true, HasEvents = false },
         new("EVAL.READ", -5, KeyUse.Read, (key, args) => Run(key, args, mayWrite: false)) { Decides = true },
         new("EVAL.KEYLESS", -5, KeyUse.Read, (key, args) => Run(key, args, mayWrite: false)),
     ];

@@ -17,6 +17,9 @@ public enum ScriptRights
     /// <summary>PUBLISH.</summary>
     Publish = 2,
 
+    /// <summary>SPUBLISH, together with <see cref="Publish"/>. A node of 0.5 could not read such a message in the reply.</summary>
+    Sharded = 8,
+
     /// <summary>To number the atomic databases from 0, as its client on the atomic port does.</summary>
     AtomicPort = 64,
 }
@@ -37,7 +40,8 @@ public static class ScriptRefusals
 /// <summary>Runs one script. A subclass says which keys its commands can use.</summary>
 /// <remarks>
 /// The arguments are the <see cref="ScriptRights"/>, then those of EVAL. The reply is an array: the script's result, then channels and
-/// messages in turn. The node of the client publishes those, because a draft may be discarded.
+/// messages in turn. The node of the client publishes those, because a draft may be discarded. A sharded channel is an
+/// array with its name.
 /// </remarks>
 internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
 {
@@ -127,8 +131,9 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
                 ("TIME", 1) => Many([Digits(scope.Now / 1000), Digits(scope.Now % 1000 * 1000)]),
                 ("PING", 1) => new Status("PONG"),
                 ("PING" or "ECHO", 2) => new Bulk(words[1]),
-                ("PUBLISH", 3) => Publish(words[1], words[2]),
-                ("TIME" or "PING" or "ECHO" or "PUBLISH", _) => throw WrongArity,
+                ("PUBLISH", 3) => Publish(words[1], words[2], isSharded: false),
+                ("SPUBLISH", 3) when _rights.HasFlag(ScriptRights.Sharded) => Publish(words[1], words[2], isSharded: true),
+                ("TIME" or "PING" or "ECHO" or "PUBLISH", _) or ("SPUBLISH", not 3) => throw WrongArity,
                 var (name, _) => await OnKeys(name, words),
             };
         }
@@ -140,13 +145,13 @@ internal abstract class ScriptCall(ICommandScope scope, bool mayWrite)
         static RedisReply Digits(long number) => Of(number.ToString(CultureInfo.InvariantCulture));
     }
 
-    private RedisReply Publish(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message)
+    private RedisReply Publish(ReadOnlyMemory<byte> channel, ReadOnlyMemory<byte> message, bool isSharded)
     {
         if (!_rights.HasFlag(ScriptRights.Publish))
             throw new RedisCommandException("NOPERM This script may not publish. It needs EVAL and the permission write:redis/channels.");
         if (channel.Length > ChannelBytesMax || message.Length > MessageBytesMax)
             throw new RedisCommandException($"ERR A channel's name has at most {ChannelBytesMax} bytes, and a message {MessageBytesMax}.");
-        _reply.AddRange(new Bulk(channel), new Bulk(message));
+        _reply.AddRange(isSharded ? Many([new Bulk(channel)]) : new Bulk(channel), new Bulk(message));
         return Of(0);
     }
 }

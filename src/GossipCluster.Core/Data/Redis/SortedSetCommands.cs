@@ -79,6 +79,7 @@ internal static class SortedSetCommands
             var before = (members.GetValueOrDefault(member.Name) ?? key.Find(Sorted, member.Name))?.Score;
             if (!Allows(options, before, member.Score) || IsNeedless(key, before, member.Score)) continue;
             members[member.Name] = member;
+            if (before != member.Score) key.Events?.Add("zadd");
             if (before is null || (options.Contains("CH") && before != member.Score)) count++;
         }
 
@@ -110,6 +111,7 @@ internal static class SortedSetCommands
         if (!Allows(options, before, after)) return Nil;
         if (double.IsNaN(after)) throw new RedisCommandException("ERR resulting score is not a number (NaN)");
         if (!IsNeedless(key, before, after)) await key.Update(new Operation.UpdateSortedSet([by], []) { IsIncrement = true });
+        if (before != after) key.Events?.Add("zincr");
         return ScoreOf(key, by.Name);
     }
 

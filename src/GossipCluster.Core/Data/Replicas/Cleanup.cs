@@ -18,6 +18,8 @@ internal sealed class Cleanup(
     // A key that is gone costs little, so a step passes over this many for each key that it may look into.
     private const int GonePerKey = 16;
 
+    public KeyEnds Ends { get; } = new(durable);
+
     /// <summary>True if a write with an id was applied here that is not settled yet.</summary>
     public bool HasUnsettled => queues.LastMadeAt > settled.UpTo;
 
@@ -53,8 +55,9 @@ internal sealed class Cleanup(
 
     /// <summary>Finds keys that have expired, and reports them to readers of the feed. To be called at least every second.</summary>
     /// <param name="keysMax">The most keys to look at. The others are looked at by later calls.</param>
+    /// <param name="found">Gets the expiries that somebody wants to have reported.</param>
     /// <returns>How many keys it looked at.</returns>
-    public int FindExpired(int keysMax)
+    public int FindExpired(int keysMax, List<FoundExpiry>? found = null)
     {
         queues.NoteSettled(settled.UpTo);
         if (AreQueuesAhead) return 0;
@@ -66,7 +69,7 @@ internal sealed class Cleanup(
             if (tree.IsEmpty || Aliases.IsAllOf(tree)) continue;
             queues.Ended.Set(key, now);
             if (NextEndOf(tree, now) is > 0 and var end) durable.Keys.LookAgainAt(key, end);
-            else if (tree.IsSameAs(durable.TreeOf(key))) feed.NoteExpired(key);
+            else if (tree.IsSameAs(durable.TreeOf(key))) NoteExpired(key, tree, now, found);
             else Expiring.Add(key, now + 1); // Readers get the durable state, in which the key may not have expired.
         }
 
@@ -91,8 +94,11 @@ internal sealed class Cleanup(
         {
             // The key stays in the queue during pauses, because the work may be aborted.
             var key = queues.FirstWithNotes;
-            budget -= pending.TreeOf(key).IsEmpty ? 1 : GonePerKey;
+            var tree = pending.TreeOf(key);
+            budget -= tree.IsEmpty ? 1 : GonePerKey;
+            var expiry = Ends.FreshExpiryOf(key, tree, time());
             var (delta, isOpen) = await StageSettled(key, deletes, slicer);
+            if (delta is not null) Ends.Report(expiry);
             queues.RemoveFirstWithNotes();
 
             // Look again next time, because the disk may refuse the delta.
@@ -106,8 +112,8 @@ internal sealed class Cleanup(
     public (Key Key, long Time)? FirstToExpire(ImmutableArray<string> types) => queues.Ended.First(types) ?? Expiring.First(types);
 
     /// <summary>Deletes a key from <see cref="FirstToExpire"/>. If it was renewed, only gives it its new place in the order.</summary>
-    /// <returns>The delta and the memory that it frees; no delta if nothing is deleted, as for a lock.</returns>
-    public async Sliced<(Delta? Delta, long Bytes)> StageEvicted(Key key, long due, Slicer slicer)
+    /// <returns>The delta, the memory that it frees, and its event; no delta if nothing is deleted, as for a lock.</returns>
+    public async Sliced<(Delta? Delta, long Bytes, KeyEvent? Event)> StageEvicted(Key key, long due, Slicer slicer)
     {
         var tree = writes.Start(key);
         if (ExpiryRecord.IsLock(tree))
@@ -118,6 +124,7 @@ internal sealed class Cleanup(
         }
 
         var end = ValueReader.EndOf(tree, durable.Table, time());
+        var eviction = Ends.EvictionOf(key, tree, time());
         if (!tree.IsEmpty && end <= due) await settled.Evict(tree, slicer);
         var delta = await writes.End(key, tree, slicer);
 
@@ -128,7 +135,7 @@ internal sealed class Cleanup(
         var rest = pending.TreeOf(key);
         if (!rest.IsEmpty && due <= time()) queues.AddWithNotes(key);
         var freed = KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, rest);
-        return (delta, delta is null ? 0 : Math.Min(freed, durable.Keys.PackedBytesOf(key) ?? freed));
+        return (delta, delta is null ? 0 : Math.Min(freed, durable.Keys.PackedBytesOf(key) ?? freed), eviction);
     }
 
     /// <summary>Frees what is kept for a key that had these items, without waiting for the time when it would have expired.</summary>
@@ -147,6 +154,12 @@ internal sealed class Cleanup(
         {
             if (durable.TreeOf(key) is { IsEmpty: false, CanExpire: true }) Expiring.Add(key, 0);
         }
+    }
+
+    private void NoteExpired(Key key, ItemTree tree, long now, List<FoundExpiry>? found)
+    {
+        feed.NoteExpired(key);
+        if (Ends.ExpiryOf(key, tree, now) is { } expiry) found?.Add(new FoundExpiry(key, expiry.Moment, now));
     }
 
     /// <summary>When a key ends, or earlier if a part of it does; 0 if it has no value.</summary>

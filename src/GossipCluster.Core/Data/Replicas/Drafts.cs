@@ -9,7 +9,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>A moment between two operations of a batch: so many deltas were drafted, and these dots were free.</summary>
-internal readonly record struct Savepoint(int DeltaCount, long NextCounter, DotSet VoidDots);
+internal readonly record struct Savepoint(int DeltaCount, long NextCounter, DotSet VoidDots, int EventCount);
 
 /// <summary>Runs operations on top of a replica's durable state without changing the replica. The result is a proposal.</summary>
 /// <remarks>
@@ -43,7 +43,9 @@ internal sealed class Drafts
     /// <summary>The deltas of the batch so far.</summary>
     public IReadOnlyList<Delta> Deltas => _deltas;
 
-    public Savepoint Savepoint => new(_deltas.Count, _changes.Own.Next, _changes.Own.Void);
+    public Savepoint Savepoint => new(_deltas.Count, _changes.Own.Next, _changes.Own.Void, Events.Count);
+
+    public DraftedEvents Events { get; } = new();
 
     public FeatureList<IWorkspace> Workspaces => _writes.Workspaces;
 
@@ -116,6 +118,7 @@ internal sealed class Drafts
     /// <summary>Discards what was drafted after a savepoint. The earlier deltas of the batch are joined again.</summary>
     public async Sliced RollBack(Savepoint to, Slicer slicer)
     {
+        Events.Truncate(to.EventCount);
         if (to.DeltaCount == _deltas.Count) return;
 
         var kept = _deltas[..to.DeltaCount];
@@ -130,6 +133,7 @@ internal sealed class Drafts
     public void Start()
     {
         var own = _changes.Own;
+        Events.Clear();
         Discard();
         _changes.FollowDurable();
 
@@ -143,6 +147,7 @@ internal sealed class Drafts
         var (tree, table) = (_writes.Start(key), _replica.Table);
         if (tree.IsEmpty || !tree.CanExpire || ValueReader.Exists(tree, table, now) || !ValueReader.Exists(tree, table, now: 0)) return;
 
+        if (_replica.Cleanup.Ends.FreshExpiryOf(key, tree, now) is { } expiry) Events.AddExpiry(expiry);
         await _replica.Settled.Evict(tree, slicer);
         if (await _writes.End(key, tree, slicer) is { } delta) _deltas.Add(delta);
     }
@@ -152,6 +157,7 @@ internal sealed class Drafts
     {
         var result = await _writes.Stage(type, key, operation, context, slicer);
         if (result.Delta is { } delta) _deltas.Add(delta);
+        if (result is { Error: null, Result.Events: { } events }) Events.Add(events);
         return result;
     }
 

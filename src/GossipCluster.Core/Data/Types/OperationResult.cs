@@ -15,6 +15,9 @@ public abstract record OperationResult
     /// <summary>True if it contains stored data, and not only counts or confirmations.</summary>
     internal abstract bool HasData { get; }
 
+    /// <summary>Null if there are none. They have no form on the wire, because the node that ran the operation reports them.</summary>
+    internal IReadOnlyList<KeyEvent>? Events { get; init; }
+
     /// <summary>Appends what <see cref="Operation.ResultForm"/> reads.</summary>
     internal abstract void Write(WireWriter writer);
 

@@ -25,6 +25,9 @@ internal sealed class ClientCommand(ulong request, WriteCommand write, WriteCont
     /// <summary>The result of its last run on the drafts. It holds once the command is <see cref="Chosen"/>.</summary>
     public DraftResult Result { get; set; }
 
+    /// <summary>The events of that run; null if there are none.</summary>
+    public IReadOnlyList<KeyEvent>? Events { get; set; }
+
     /// <summary>True while a proposal has its changes, so that it may take effect.</summary>
     public bool IsProposed { get; set; }
 }

@@ -140,6 +140,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     private void Answer(Chosen chosen)
     {
+        if (chosen.Command.Events is { } events) _shard.Events?.Report(events);
         if (RequestOf(chosen.Command.Request) is not { } request) return;
 
         var result = chosen.Command.Result;

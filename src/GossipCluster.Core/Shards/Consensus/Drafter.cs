@@ -54,6 +54,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
                 command.Result = new DraftResult { Refusal = limit.Refusal };
             }
 
+            command.Events = _drafts.Events.Take();
             bytes += BytesOf(command.Result);
             for (var i = start.DeltaCount; i < _drafts.Deltas.Count; i++) bytes += _drafts.Deltas[i].Bytes.Length;
             count++;

@@ -46,6 +46,9 @@ internal sealed class ShardContext(
 
     public IShardEffects Effects { get; } = effects;
 
+    /// <summary>Null if this node reports no events of keys.</summary>
+    public IKeyEventSink? Events { get; } = options.Replica.Features.Find<IKeyEventSink>();
+
     /// <summary>All parts of the shard, in their order.</summary>
     public List<ShardPart> Parts { get; } = [];
 

@@ -22,6 +22,9 @@ internal class ShardRules
     /// <inheritdoc cref="IndexRules"/>
     public virtual IndexRules Indexes => IndexRules.Default;
 
+    /// <summary>A replica reports expiries only when it has the changes of the other primaries, which may have renewed the keys.</summary>
+    public virtual bool MayReportExpiries(bool isCaughtUp) => isCaughtUp;
+
     /// <summary>The protocol of a replica with its peers, which implements rules 1 to 8.</summary>
     public virtual ReplicaProtocol ProtocolFor(
         NodeName self, Replica replica, IReplicaHost host, Func<ulong> random, ReplicationOptions options) =>

@@ -249,6 +249,9 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     {
         if (_isIdDropped) outcome = WithDroppedId(outcome);
 
+        // Only now that the quorum has the write can a client read what an event announces.
+        if (Result?.Events is { } events) Shard.Events?.Report(events);
+
         // The write may have been waiting for the disk, so it is unknown whether it was stored.
         if (outcome is WriteOutcome.TimedOut late && !Shard.DiskTakesWrites)
             Answer(new WriteOutcome.Unsatisfied(UnmetQuorum.Disk, late.Copies, Command.Quorum.W));

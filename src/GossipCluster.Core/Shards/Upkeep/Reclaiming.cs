@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Slicing;
@@ -7,7 +8,7 @@ namespace GossipCluster.Core.Shards.Upkeep;
 
 /// <summary>Frees memory: deletes keys that have expired and, if memory is short, those that expire first (docs/design.md#0036).</summary>
 /// <remarks>The deletes go to the other primaries like writes, but nobody waits for them. Sync brings those that are lost.</remarks>
-internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Syncs syncs) : ShardPart
+internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Syncs syncs, ExpiryReports reports) : ShardPart
 {
     // Requests wait for a step: about 2 ms. With a step at every tick, a shard finds and deletes 12,000 expired keys a second.
     private const int KeysPerStep = 500;
@@ -68,9 +69,10 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
         var (left, isWaiting) = (KeysPerStep, false);
         foreach (var hosted in replicas.All)
         {
-            if (hosted.Protocol.IsPrimary) left -= hosted.Replica.Cleanup.FindExpired(Math.Max(0, left));
+            if (reports.IsFull(hosted)) isWaiting = true;
+            else if (hosted.Protocol.IsPrimary) left -= reports.Find(hosted, Math.Max(0, left));
             var commit = hosted.Protocol.Commit;
-            while (left > 0 && MayStage(hosted) && hosted.Replica.Cleanup.FirstEnded is { } key)
+            while (left > 0 && MayStage(hosted) && hosted.Replica.Cleanup.FirstEnded is { } key && !reports.NeedsFirstEnded(hosted))
             {
                 var work = hosted.Replica.Cleanup.StageEnded(key, hosted.Protocol.Settling.Deletes, SlicerFor(hosted, key, ref left));
                 commit.Then(work, hosted, CountExpired);
@@ -143,13 +145,18 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
         Replicate(hosted, delta);
     }
 
-    private void Count(HostedReplica hosted, (Delta? Delta, long Bytes) evicted)
+    private void Count(HostedReplica hosted, (Delta? Delta, long Bytes, KeyEvent? Event) evicted)
     {
         if (evicted.Delta is null) return;
         (_wantedBytes, _pendingBytes) = (_wantedBytes - evicted.Bytes, _pendingBytes + evicted.Bytes);
         hosted.Protocol.Commit.WhenDurable(Freed);
         Replicate(hosted, evicted.Delta);
 
-        void Freed() => (Evicted, _pendingBytes) = (Evicted + 1, Math.Max(0, _pendingBytes - evicted.Bytes));
+        void Freed()
+        {
+            Evicted++;
+            _pendingBytes = Math.Max(0, _pendingBytes - evicted.Bytes);
+            hosted.Replica.Cleanup.Ends.Report(evicted.Event);
+        }
     }
 }

@@ -70,6 +70,7 @@ internal sealed class GroupDraft(KeyDraft key, StoredGroup group)
         if (_consumerCount >= GroupLimits.ConsumersMax)
             throw new RedisCommandException($"ERR A group can have {GroupLimits.ConsumersMax} consumers. Use XGROUP DELCONSUMER.");
 
+        key.Events?.Add("xgroup-createconsumer");
         _consumerCount++;
         _addedBytes += BytesWith(name) / 2;
         return new ConsumerRow(name, key.Now, PendingCount: 0);

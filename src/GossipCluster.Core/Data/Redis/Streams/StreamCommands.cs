@@ -96,6 +96,7 @@ internal static class StreamCommands
         var stream = await StreamView.Of(key);
         var excess = trim.IdMin is { } id ? stream.RankOf(id.Number) : stream.Length - trim.LengthMax!.Value;
         var count = trim.CountOf(excess, stream.Length);
+        if (count > 0) key.Events?.Add("xtrim");
         await StreamRemovals.Note(key, count, deleted: default);
         return await Collections.Remove(key, List, stream.Members.Between((0, count)));
     }

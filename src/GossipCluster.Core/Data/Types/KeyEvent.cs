@@ -1,0 +1,30 @@
+using GossipCluster.Core.Data.Items;
+
+namespace GossipCluster.Core.Data.Types;
+
+/// <summary>Something has happened to a key. The kernel names expiries and evictions, and an operation names its own events.</summary>
+/// <param name="Key">The name under which clients see the key.</param>
+/// <param name="Name">The kind of event.</param>
+/// <param name="Moment">0 for a write. Several nodes may report one expiry or eviction, and all of them give the same time here.</param>
+public readonly record struct KeyEvent(Key Key, string Name, long Moment = 0)
+{
+    /// <summary>The time of the key has ended, at the <see cref="Moment"/>.</summary>
+    public const string Expired = "expired";
+
+    /// <summary>A node has deleted the key to free memory. The <see cref="Moment"/> is when the key was created.</summary>
+    public const string Evicted = "evicted";
+}
+
+/// <summary>Takes the events of a node's shards, if it is among the features of their replicas (docs/design.md#0103).</summary>
+/// <remarks>All shards call it. It must neither block nor call them back.</remarks>
+public interface IKeyEventSink
+{
+    /// <summary>True if operations shall describe their writes to this key.</summary>
+    bool WantsWrites(Key key);
+
+    /// <summary>True if the expiry or eviction of this key shall be reported.</summary>
+    bool WantsEnd(Key key);
+
+    /// <summary>These events have taken effect, in this order.</summary>
+    void Report(IReadOnlyList<KeyEvent> events);
+}

@@ -1,0 +1,76 @@
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+
+namespace GossipCluster.Core.Shards.Upkeep;
+
+/// <summary>Reports the expiries that replicas find, long before the keys may be deleted (docs/design.md#0103).</summary>
+internal sealed class ExpiryReports(ShardContext shard) : ShardPart
+{
+    // Other primaries may find an expiry from just before the start only when this node is reachable again, and leave it to this node.
+    private const long MillisecondsBeforeStart = 3000;
+
+    // A transfer or a hint can bring a key whose expiry was reported long ago.
+    private const long AgeMillisecondsMax = 600_000;
+
+    private readonly Dictionary<HostedReplica, UnreportedExpiries> _unreported = [];
+    private readonly long _startedAt = shard.Events is null ? 0 : shard.WallClock.ToUnixTimeMilliseconds();
+    private readonly List<FoundExpiry> _found = [];
+    private bool _isAsking;
+
+    public override bool IsBusy => _isAsking;
+
+    public override void AddRoutes(Routes routes) => routes.On<CoordinationMessage.BarrierReply>((at, reply) =>
+    {
+        foreach (var expiries in _unreported.Values) expiries.Receive(at.From, reply);
+    });
+
+    public override void Check() => Continue();
+
+    public override void Tick()
+    {
+        if (_isAsking) Continue();
+    }
+
+    /// <summary>True if the replica shall find no more expiries until it has reported some.</summary>
+    public bool IsFull(HostedReplica hosted) => _unreported.GetValueOrDefault(hosted) is { IsFull: true, IsReporter: true };
+
+    /// <summary>True if the replica's first ended key must not be deleted yet, because its report needs the items.</summary>
+    public bool NeedsFirstEnded(HostedReplica hosted) =>
+        _unreported.GetValueOrDefault(hosted) is { } expiries
+        && expiries.FirstFoundAt <= hosted.Replica.Cleanup.FirstEndFoundAt
+        && expiries.IsReporter;
+
+    /// <summary>Runs <see cref="Cleanup.FindExpired"/>, and returns how many keys it looked at.</summary>
+    public int Find(HostedReplica hosted, int keysMax)
+    {
+        var count = hosted.Replica.Cleanup.FindExpired(keysMax, _found);
+        if (_found.Count == 0) return count;
+
+        if (!_unreported.TryGetValue(hosted, out var expiries))
+        {
+            expiries = new UnreportedExpiries(shard, hosted);
+            _unreported.Add(hosted, expiries);
+        }
+
+        expiries.Add(_found.Where(IsNews));
+        _found.Clear();
+        expiries.Continue();
+        _isAsking |= expiries.IsAsking;
+        return count;
+    }
+
+    private bool IsNews(FoundExpiry expiry) =>
+        expiry.End >= Math.Max(_startedAt - MillisecondsBeforeStart, expiry.FoundAt - AgeMillisecondsMax);
+
+    private void Continue()
+    {
+        _isAsking = false;
+        foreach (var (hosted, expiries) in _unreported)
+        {
+            expiries.Continue();
+            _isAsking |= expiries.IsAsking;
+            if (expiries.FirstFoundAt is null) _unreported.Remove(hosted);
+        }
+    }
+}
