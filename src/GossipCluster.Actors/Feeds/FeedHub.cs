@@ -18,7 +18,7 @@ namespace GossipCluster.Actors.Feeds;
 /// A shard only adds a part to the inbox, however many watchers there are, so that a watched bucket costs its writers little. The windows
 /// of the streams limit the size of the inbox: a part is acknowledged when it leaves the inbox.
 /// </remarks>
-internal sealed class FeedHub : IThreadPoolWorkItem, IFeedReader
+internal sealed class FeedHub : IThreadPoolWorkItem, IFeedInbox
 {
     // A smaller log keeps what all watchers have read, and does not count against the memory.
     private const int SmallLogBytes = 64 << 10;

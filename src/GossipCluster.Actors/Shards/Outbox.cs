@@ -56,7 +56,7 @@ internal sealed class Outbox : IShardEffects
     public void Coordinated(NodeName origin, Key key, Operation operation, RequestTimer timer) =>
         Recorder?.End(new ProfiledRequest(key, operation, Source: null, origin), timer, timer.StartedAt, NodeClock.Now);
 
-    public void Notify(in FeedNotice notice) => ((FeedHub)notice.Reader).Post(notice);
+    public void Notify(in FeedNotice notice) => ((IFeedInbox)notice.Reader).Post(notice);
 
     public void Send(NodeName to, ReplicaAddress replica, PeerMessage message)
     {

@@ -116,7 +116,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     {
         _memory.Release();
         _outbox.AbandonRequests();
-        foreach (var reader in _shard.Parts.Subscriptions.Readers) ((FeedHub)reader).End("A part of the node is restarting.");
+        foreach (var reader in _shard.Parts.Subscriptions.Readers) ((IFeedInbox)reader).End("A part of the node is restarting.");
     }
 
     private void Recovering()

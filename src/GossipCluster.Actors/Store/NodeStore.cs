@@ -71,6 +71,9 @@ public sealed class NodeStore : IStore
     /// <summary>Big keys, and memory by bucket.</summary>
     public StoreSizes Sizes { get; }
 
+    /// <summary>Starts a feed of the names that change in a bucket type; null while the node takes no requests.</summary>
+    public NameFeed? FollowNames(BucketType type) => _feeds.FollowNames(type);
+
     /// <inheritdoc cref="StorePurges.Use"/>
     internal void UseStorage(IActorRef storage) => _purges.Use(storage);
 

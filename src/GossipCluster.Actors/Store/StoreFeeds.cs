@@ -52,6 +52,22 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
         return new FeedReply.Opened(watch);
     }
 
+    /// <inheritdoc cref="NodeStore.FollowNames"/>
+    public NameFeed? FollowNames(BucketType type)
+    {
+        var state = shards.Current;
+        if (!state.TakesRequests) return null;
+
+        var scope = FeedScope.OfType(type.Name);
+        var feed = new NameFeed(scope, type.N, scope.PartitionsIn(state.View!.Ring, type.IsAtomic), state.Shards)
+        {
+            Interval = options.DeliveryInterval,
+            HasLostShards = () => shards.HaveChanged(state),
+        };
+        feed.Open();
+        return feed;
+    }
+
     private void Closed(FeedWatch watch, bool isBrief)
     {
         _pace.Leave();

@@ -37,6 +37,8 @@ internal static class Catalog
         FindDuplicates.WireCode => FindDuplicates.Form,
         RunInBucket.WireCode => RunInBucket.Form,
         RunCommands.WireCode => RunCommands.Form,
+        RunInBucket.TrackedWireCode => RunInBucket.TrackedForm,
+        RunCommands.TrackedWireCode => RunCommands.TrackedForm,
         _ => null,
     };
 

@@ -2,6 +2,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Node.Redis.Tracking;
 
 namespace GossipCluster.Node.Redis;
 
@@ -35,6 +36,9 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
     /// <summary>The client; null during one of the <see cref="Listings"/>.</summary>
     public IRequestSource? Source { get; set; }
 
+    /// <inheritdoc cref="RedisConnection.Tracking"/>
+    public TrackingSession? Tracking { get; set; }
+
     public int Count => _plans.Count;
 
     /// <summary>The size of the commands.</summary>
@@ -44,6 +48,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
 
     public void Add(CommandPlan plan, long bytes = 0)
     {
+        Tracking?.Add(plan);
         _plans.Enqueue(plan);
         Bytes += bytes;
     }
@@ -83,6 +88,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
                 server.Statistics.CountIfUnsupported(new Arguments(call.Words).Name, failure.Text);
         }
 
+        Tracking?.NoteDone(first);
         return _plans.Dequeue();
     }
 
@@ -92,6 +98,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
         server.Memory.Return(_lent);
         (_lent, Bytes) = (0, 0);
         Counts.MoveTo(server.Statistics.Counts);
+        Tracking?.EndBatch();
         ReleaseWhenSent();
     }
 
@@ -104,6 +111,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
             var groups = count == all.Length ? all : all[from..(from + count)];
             var (startedAt, timeout) = (server.Clock.GetTimestamp(), Deadline.Left - waited);
             bool? isRefused = null;
+            Tracking?.Prepare(bucket, groups);
             if (timeout > TimeSpan.Zero) isRefused = await server.Keyspace.RunAsync(bucket, groups, timeout, !_lacksMajority, Source);
             else Array.ForEach(groups, group => group.Fail("TRYAGAIN An earlier command timed out, so this one did not run."));
             _lacksMajority = isRefused ?? _lacksMajority;

@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Redis.Tracking;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
@@ -8,12 +9,9 @@ namespace GossipCluster.Node.Redis;
 internal static class ClientCommand
 {
     private const string Difference =
-        "`PAUSE`, `TRACKING ON` and `NO-EVICT ON` are not supported. "
+        "`PAUSE` and `NO-EVICT ON` are not supported. For `TRACKING`, see [caches in clients](../develop/redis-client-cache.md). "
         + "`LIST`, `KILL` and `UNBLOCK` cover only the clients of the node that answers. "
         + "`KILL` and `UNBLOCK` need the permission `admin`.";
-
-    private const string NoCaching =
-        "ERR CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled";
 
     private static readonly string[] Help =
     [
@@ -24,6 +22,8 @@ internal static class ClientCommand
         "LIST [TYPE <type> | ID <id> ...]: describe the connections of this node.",
         "KILL [ID <id>] [TYPE <type>] [ADDR <ip:port>] [LADDR <ip:port>] [SKIPME yes|no]: close connections of this node.",
         "UNBLOCK <id> [TIMEOUT|ERROR]: end the wait of a blocking command.",
+        "TRACKING ON|OFF [REDIRECT <id>] [BCAST] [PREFIX <prefix> ...] [OPTIN|OPTOUT] [NOLOOP]: get invalidations for a cache.",
+        "CACHING YES|NO: choose whether the next command is tracked. GETREDIR, TRACKINGINFO: describe the tracking.",
     ];
 
     public static RedisCommand Command =>
@@ -49,14 +49,13 @@ internal static class ClientCommand
         "KILL" => await OtherClients.KillAsync(client, args),
         "UNBLOCK" => await OtherClients.UnblockAsync(client, args),
         "HELP" => Many(Help.Select(line => new Status(line))),
+        "TRACKING" => await TrackingCommands.SwitchAsync(client, args),
+        "CACHING" => TrackingCommands.Caching(client, args.NextWord()),
+        "GETREDIR" => Of(TrackingCommands.RedirectOf(client)),
+        "TRACKINGINFO" => TrackingCommands.Describe(client),
 
-        // Nothing is ever paused or tracked.
+        // Nothing is ever paused.
         "UNPAUSE" => Ok,
-        "GETREDIR" => Of(-1),
-        "CACHING" => throw new RedisCommandException(NoCaching),
-        "TRACKING" => KeepOff(args, "TRACKING", "Turn the cache of the client library off, or use the change feed."),
-        "TRACKINGINFO" =>
-            Many([Of("flags"), Many([Of("off")], ReplyShape.Set), Of("redirect"), Of(-1), Of("prefixes"), Many([])], ReplyShape.Map),
         "NO-EVICT" => KeepOff(args, "NO-EVICT", "Any client that does not read its replies can be disconnected."),
         var other => throw ConnectionCommands.Unknown(args, other),
     };

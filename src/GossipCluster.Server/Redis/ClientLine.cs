@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Redis.Tracking;
 
 namespace GossipCluster.Node.Redis;
 
@@ -19,6 +20,7 @@ internal static class ClientLine
         var subscriptions = client.SubscriptionCount;
         var subscriber = subscriptions == 0 ? null : client.Subscriber;
         var flags = $"{(subscriptions > 0 ? "P" : null)}{(transaction is null ? null : "x")}{(client.IsBlocked ? "b" : null)}";
+        flags += TrackingCommands.FlagsOf(client);
         var queuedBytes = transaction?.Bytes ?? 0;
         var unreadBytes = client.Output.Bytes;
         (string Name, object? Value)[] fields =
@@ -49,7 +51,7 @@ internal static class ClientLine
             ("events", unreadBytes > 0 ? "rw" : "r"),
             ("cmd", client.LastSubcommand ?? client.LastCommand?.Name.ToLowerInvariant() ?? "NULL"),
             ("user", "default"),
-            ("redir", -1),
+            ("redir", TrackingCommands.RedirectOf(client)),
             ("resp", client.Output.IsResp3 ? 3 : 2),
             ("lib-name", client.Library.Name),
             ("lib-ver", client.Library.Version),

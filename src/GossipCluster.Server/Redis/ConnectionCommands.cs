@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Redis.Tracking;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
@@ -95,6 +96,7 @@ internal static class ConnectionCommands
     {
         (client.Transaction, client.Watched) = (null, null);
         client.Server.Channels.Forget(client.Subscriber);
+        TrackingCommands.TurnOff(client);
         client.Select(0);
         client.Name = null;
         client.Output.IsResp3 = false;

@@ -75,7 +75,7 @@ internal static class InfoCommand
     private static FormattableString[] Clients(RedisListener server) =>
     [
         $"connected_clients:{server.Statistics.OpenConnections}", $"blocked_clients:{server.Waiters.Count}",
-        $"maxclients:{server.ConnectionsMax}",
+        $"maxclients:{server.ConnectionsMax}", $"tracking_clients:{server.Tracking.Counts.Clients}",
         $"pubsub_clients:{server.Clients.Values.Count(client => client.SubscriptionCount > 0)}",
     ];
 
@@ -113,6 +113,8 @@ internal static class InfoCommand
         $"expired_keys:{ReclaimedKeys.OfProcess.Expired}", $"evicted_keys:{ReclaimedKeys.OfProcess.Evicted}",
         $"evicted_clients:{server.Memory.Clients.Disconnected}",
         $"client_output_buffer_limit_disconnections:{RedisLimits.OutputDisconnects}",
+        $"tracking_total_keys:{server.Tracking.Counts.Keys}", $"tracking_total_items:{server.Tracking.Counts.Items}",
+        $"tracking_total_prefixes:{server.Tracking.Counts.Prefixes}",
     ];
 
     private static FormattableString[] Cpu(Environment.ProcessCpuUsage used) =>

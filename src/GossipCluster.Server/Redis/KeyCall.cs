@@ -3,6 +3,7 @@ using System.Text;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Node.Redis.Tracking;
 
 namespace GossipCluster.Node.Redis;
 
@@ -60,6 +61,9 @@ internal sealed class KeyCall
     public TimeSpan Patience { get; set; }
 
     public bool IsInTransaction { get; set; }
+
+    /// <summary>Null unless its client has tracking on.</summary>
+    public TrackedCall? Tracking { get; set; }
 
     /// <summary>The next call in the same <see cref="KeyGroup"/>.</summary>
     public KeyCall? Next { get; set; }

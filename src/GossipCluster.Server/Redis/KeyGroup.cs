@@ -13,6 +13,8 @@ internal struct KeyGroup(KeyCall first)
     private int _count;
     private long _room;
 
+    public readonly KeyCall First => first;
+
     public readonly string Key => first.Key;
 
     public readonly bool IsAtomic => first.IsAtomic;
@@ -48,7 +50,9 @@ internal struct KeyGroup(KeyCall first)
         var commands = new IReadOnlyList<ReadOnlyMemory<byte>>[_count];
         for (var (call, i) = (first, 0); call is not null; call = call.Next) commands[i++] = call.Words;
         var seed = (ulong)Random.Shared.NextInt64();
-        if (!IsAtomic) return new RunCommands(commands, OnlyReads, r, seed, first.IsInTransaction) { Room = _room };
+        var isTracked = first.Tracking is { WantsFootprint: true };
+        if (!IsAtomic)
+            return new RunCommands(commands, OnlyReads, r, seed, first.IsInTransaction) { Room = _room, WantsFootprint = isTracked };
 
         return new RunInBucket(commands, seed, first.IsInTransaction)
         {
@@ -56,6 +60,7 @@ internal struct KeyGroup(KeyCall first)
             Grows = Grows,
             Room = _room,
             WaitTime = first.Patience,
+            WantsFootprint = isTracked,
         };
     }
 
@@ -64,7 +69,10 @@ internal struct KeyGroup(KeyCall first)
     {
         switch (reply)
         {
-            case WriteReply.Written { Result: RedisReplies replies } written: Distribute(replies.Items, written.Copies); break;
+            case WriteReply.Written { Result: RedisReplies replies } written:
+                if (replies.Footprint is { } footprint) first.Tracking!.Request!.Footprint = footprint;
+                Distribute(replies.Items, written.Copies);
+                break;
 
             // A transaction reports only its first command that did not fit, so its room doubles.
             case WriteReply.Refused { Error.RoomNeeded: { } needed }:

@@ -6,6 +6,7 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Node.Redis.Tracking;
 using GossipCluster.Node.Security;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -114,6 +115,13 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
 
     public Watch? Watched { get; set; }
 
+    /// <summary>Not null while CLIENT TRACKING is on.</summary>
+    public TrackingSession? Tracking
+    {
+        get;
+        set => field = Batch.Tracking = value;
+    }
+
     /// <inheritdoc cref="CommandInput.HasMore"/>
     public bool HasMoreInput => _input.HasMore;
 
@@ -149,6 +157,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
     /// <summary>Sends the last replies, and releases what the connection has reserved.</summary>
     public async Task EndAsync()
     {
+        TrackingCommands.TurnOff(this);
         Batch.End();
         server.Memory.TryHold(ref _heldBytes, 0);
         await Output.DrainAsync();
@@ -249,6 +258,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         var (args, wasSkipped) = (new Arguments(words), words.Length == 0);
         var fits = !wasSkipped && server.Memory.TryHold(ref _heldBytes, Batch.Bytes + (Transaction?.Bytes ?? 0) + _input.CommandBytes);
         CommandTotals? totals = null;
+        Tracking?.NoteCommand(words);
         try
         {
             if (wasSkipped || (!fits && _input.CommandBytes > RedisMemory.SmallBytes)) throw server.Memory.Refusal();
@@ -355,7 +365,8 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
         if (reply is RedisReply.Failure error) server.Statistics.CountError(error.Text);
         if (reply.Size > LargeReplyBytes || _unpublished?.Count > 0) await Task.Yield();
         while (_unpublished?.TryDequeue(out var message) == true) await server.Channels.PublishAsync(message);
-        if (Replies.Pass()) Output.Add(reply);
+        if (Tracking is { } tracking) tracking.Reply(Replies.Pass() ? reply : null);
+        else if (Replies.Pass()) Output.Add(reply);
         if (Output.IsFull || Caller is null) await Output.DrainAsync();
     }
 }

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Node.Network;
 using GossipCluster.Node.Redis.Notifications;
+using GossipCluster.Node.Redis.Tracking;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Settings;
 using Microsoft.AspNetCore.Connections;
@@ -19,7 +20,7 @@ internal sealed class RedisListener(
     NodeOptions options, HttpOptions http, Keyspace keyspace, Channels channels, AccessTokens tokens, AuditLog audit, RedisMemory memory,
     PopWaiters waiters, DatabaseSizes sizes, RedisStatistics statistics, AddressConnections connections, TimeProvider clock,
     IHostApplicationLifetime lifetime,
-    RequestProfile profile, KeyFrequencies frequencies, EventSetting events, SubscriberCounts subscribers)
+    RequestProfile profile, KeyFrequencies frequencies, EventSetting events, SubscriberCounts subscribers, ClientTracking tracking)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
@@ -40,6 +41,8 @@ internal sealed class RedisListener(
     public SubscriberCounts SubscriberCounts => subscribers;
 
     public EventSetting Events => events;
+
+    public ClientTracking Tracking => tracking;
 
     public SlowLog SlowLog => profile.Slow;
 
@@ -70,7 +73,7 @@ internal sealed class RedisListener(
 
     public static void AddTo(IServiceCollection services) =>
         services.AddSingleton<RedisListener>().AddSingleton<Keyspace>().AddSingleton<Channels>().AddSingleton<RedisMemory>()
-            .AddSingleton<EventPublisher>().AddSingleton<SubscriberCounts>()
+            .AddSingleton<EventPublisher>().AddSingleton<SubscriberCounts>().AddSingleton<ClientTracking>()
             .AddSingleton<PopWaiters>().AddSingleton<DatabaseSizes>().AddSingleton<RedisStatistics>().AddSingleton<KeyFrequencies>();
 
     /// <summary>Kestrel takes either URLs or endpoints, so this address is a URL too.</summary>

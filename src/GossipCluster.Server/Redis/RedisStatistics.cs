@@ -17,6 +17,9 @@ internal sealed class RedisStatistics(TimeProvider clock)
 
     private const int NameLengthMax = 24;
 
+    // Ids have 14 digits, which JavaScript and Lua keep exactly.
+    private const long FirstIdMin = 10_000_000_000_000;
+
     // Clients and exporters send these to learn about the server, and expect errors.
     private static readonly string[] Probes = ["CLUSTER", "SENTINEL", "READWRITE", "LATENCY", "MODULE"];
 
@@ -31,6 +34,9 @@ internal sealed class RedisStatistics(TimeProvider clock)
     private readonly Dictionary<string, (long Count, long At, string Reason)> _refused = new(StringComparer.Ordinal);
     private readonly long[] _errors = new long[ErrorCodes.Length];
     private readonly ConcurrentDictionary<string, CommandTotals> _byCommand = new(StringComparer.Ordinal);
+
+    // Behind a load balancer, a client can send an id to another node, where it must not name a connection.
+    private readonly long _firstId = Random.Shared.NextInt64(FirstIdMin, 9 * FirstIdMin);
     private long _errorCount;
     private long _opened;
     private long _closed;
@@ -45,8 +51,11 @@ internal sealed class RedisStatistics(TimeProvider clock)
 
     public long OpenConnections => _opened - _closed;
 
+    /// <summary>True if some node may have given this id to a connection.</summary>
+    public static bool MayBeId(long id) => id is >= FirstIdMin and < 10 * FirstIdMin;
+
     /// <summary>Returns the id of a new connection.</summary>
-    public long Open() => Interlocked.Increment(ref _opened);
+    public long Open() => _firstId + Interlocked.Increment(ref _opened);
 
     public void Close() => Interlocked.Increment(ref _closed);
 

@@ -41,6 +41,9 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
         }
     }
 
+    /// <summary>Until the scope is disposed, other threads add nothing, and nothing that is added is sent.</summary>
+    public Lock.Scope AddTogether() => _gate.EnterScope();
+
     /// <summary>Adds a published message. <paramref name="shared"/> counts its text, if that is not copied.</summary>
     public void AddMessage(RedisReply message, ClientBuffers.SharedMessage? shared)
     {

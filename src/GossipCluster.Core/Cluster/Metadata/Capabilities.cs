@@ -32,6 +32,9 @@ public enum Capability : byte
 
     /// <summary>Reports what commands do to their keys, and has sharded channels.</summary>
     KeyEvents = 42,
+
+    /// <summary>Sends feeds of names without values, and tells which keys a request has read and changed.</summary>
+    NameFeeds = 43,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -48,7 +51,7 @@ public readonly record struct Capabilities(ulong Bits)
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
         "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections", "consumer-groups",
-        "bitmaps", "key-events",
+        "bitmaps", "key-events", "name-feeds",
     ];
 
     /// <summary>All capabilities of this version.</summary>

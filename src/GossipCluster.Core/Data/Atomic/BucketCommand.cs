@@ -64,6 +64,7 @@ public sealed class BucketCommand
     /// <summary>Runs the command without blocking. An error is its reply, and leaves nothing half done.</summary>
     internal async Sliced<RedisReply> Answer(BucketDraft bucket, Arguments args)
     {
+        bucket.Footprint?.Begin(this);
         var before = bucket.Drafts.Savepoint;
         RedisReply reply;
         try

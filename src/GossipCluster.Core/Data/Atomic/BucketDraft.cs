@@ -83,6 +83,11 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>True if the request needs a unique index that is not built. It is then taken back.</summary>
     public bool LacksIndex { get; set; }
 
+    /// <summary>Null unless the request of a tracking client runs.</summary>
+    public BucketFootprint? Footprint { get; set; }
+
+    public bool HasDeletedExpired => _expired.Count > 0;
+
     public int Random(int count)
     {
         Seed = XxHash3.HashToUInt64([], unchecked((long)Seed));
@@ -122,9 +127,11 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     public Key KeyOf(ReadOnlyMemory<byte> name)
     {
         var stored = RedisText.ToStored(name);
-        return stored.Length <= Key.NameBytesMax
+        var key = stored.Length <= Key.NameBytesMax
             ? bucket.AtomicSibling(stored.Span)
             : throw Stop($"The key has {stored.Length} bytes; at most {Key.NameBytesMax} are allowed.");
+        Footprint?.Note(key);
+        return key;
     }
 
     /// <inheritdoc cref="BucketBudget.Spend"/>

@@ -47,6 +47,7 @@ internal static class BucketRunner
             {
                 // Earlier scripts and rollbacks have added work without this check.
                 bucket.Spend(0);
+                bucket.Footprint?.MoveTo(replies.Count);
                 var reply = await Answer(bucket, run.Commands[replies.Count], run.OnlyReads);
                 replyBytes += reply.Size;
                 if (replyBytes > BucketBudget.WorkMax) throw BucketBudget.TooMuchWork;

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Tracking;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -15,6 +16,7 @@ public sealed record RunInBucket(IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte
     : OnBucket(DataType.Map), IHasRequestId
 {
     internal const byte WireCode = 250;
+    internal const byte TrackedWireCode = 241;
 
     private static readonly Form<RequestId?> IdForm = Forms.OptionalValue(Forms.Fields(
         Forms.Fixed64, Forms.Varint, Forms.Flag,
@@ -35,6 +37,11 @@ public sealed record RunInBucket(IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte
         },
         run => (run.Commands, run.Seed, (run.IsTransaction, run.OnlyReads, run.Grows), run.Room, run.WaitTime, run.Id));
 
+    internal static readonly Form<RunInBucket> TrackedForm = Form.As(run => run with { WantsFootprint = true }, run => run);
+
+    /// <summary>True if the result shall have a <see cref="Footprint"/>. Only nodes with feeds of names read such a request.</summary>
+    public bool WantsFootprint { get; init; }
+
     /// <summary>The bytes that the replies may have; 0 for no limit.</summary>
     public long Room { get; init; }
 
@@ -47,13 +54,14 @@ public sealed record RunInBucket(IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte
 
     internal override Patience Patience => new() { ForChange = WaitTime, OutlastsLongWork = true };
 
-    internal override byte Code => WireCode;
+    internal override byte Code => WantsFootprint ? TrackedWireCode : WireCode;
 
-    internal override ICase<OperationResult> ResultForm => RedisReplies.Form;
+    internal override ICase<OperationResult> ResultForm => WantsFootprint ? RedisReplies.TrackedForm : RedisReplies.Form;
 
     Operation IHasRequestId.WithId(RequestId id) => this with { Id = id };
 
-    internal override Sliced<StageResult> Draft(BucketDraft bucket) => BucketRunner.Run(bucket, this);
+    internal override Sliced<StageResult> Draft(BucketDraft bucket) =>
+        WantsFootprint ? new BucketFootprint(bucket).Run(this) : BucketRunner.Run(bucket, this);
 
     internal override void Write(WireWriter writer) => Form.Write(writer, this);
 }

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Redis.Tracking;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
@@ -11,16 +12,22 @@ public sealed record RedisReplies(IReadOnlyList<RedisReply> Items) : OperationRe
     internal static readonly Form<RedisReplies> Form =
         Forms.ListOf(RedisReply.Form).As(items => new RedisReplies(items), replies => replies.Items);
 
+    internal static readonly Form<RedisReplies> TrackedForm = Forms.Fields(
+        Form, Footprint.Form, (replies, footprint) => replies with { Footprint = footprint }, replies => (replies, replies.Footprint!));
+
+    /// <summary>Null unless the request has asked for it.</summary>
+    public Footprint? Footprint { get; init; }
+
     /// <inheritdoc/>
     public override long Size => Items.Sum(reply => reply.Size);
 
     internal override bool HasData => Items.Any(ContainsData);
 
-    internal override void Write(WireWriter writer) => Form.Write(writer, this);
+    internal override void Write(WireWriter writer) => (Footprint is null ? Form : TrackedForm).Write(writer, this);
 
     internal override OperationResult WithRoomFromText() =>
         Items is [.., RedisReply.Failure last] && RoomAsText.BytesIn(last.Text) is { } bytes
-            ? new RedisReplies([.. Items.SkipLast(1), new RedisReply.RoomNeeded(bytes)])
+            ? this with { Items = [.. Items.SkipLast(1), new RedisReply.RoomNeeded(bytes)] }
             : this;
 
     private static bool ContainsData(RedisReply reply) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Tracking;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -19,6 +20,7 @@ public sealed record RunCommands(
     : Procedure(DataType.Map)
 {
     internal const byte WireCode = 254;
+    internal const byte TrackedWireCode = 240;
 
     /// <summary>Other nodes get the <see cref="Room"/> as a first command with this name.</summary>
     internal const string RoomCommand = "REPLY.ROOM";
@@ -28,6 +30,11 @@ public sealed record RunCommands(
         Forms.Fixed64, Forms.Flag,
         (commands, onlyReads, r, seed, isAtomic) => new RunCommands(commands, onlyReads, r, seed, isAtomic),
         run => (run.SentCommands, run.OnlyReads, run.R, run.Seed, run.IsAtomic));
+
+    internal static readonly Form<RunCommands> TrackedForm = Form.As(run => run with { WantsFootprint = true }, run => run);
+
+    /// <summary>True if the result shall have a <see cref="Footprint"/>. Only nodes with feeds of names read such a request.</summary>
+    public bool WantsFootprint { get; init; }
 
     /// <summary>The bytes that the replies may have; 0 for no limit. With a limit, one more reply comes before the others.</summary>
     public long Room { get; init; }
@@ -59,9 +66,9 @@ public sealed record RunCommands(
     /// <summary>Redis has no timeout, so its clients expect a command on a million elements to end with its result.</summary>
     internal override Patience Patience => new() { OutlastsLongWork = true };
 
-    internal override byte Code => WireCode;
+    internal override byte Code => WantsFootprint ? TrackedWireCode : WireCode;
 
-    internal override ICase<OperationResult> ResultForm => RedisReplies.Form;
+    internal override ICase<OperationResult> ResultForm => WantsFootprint ? RedisReplies.TrackedForm : RedisReplies.Form;
 
     private IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte>>> SentCommands =>
         Room == 0 ? Commands : [Utf8(RoomCommand, Room.ToString(CultureInfo.InvariantCulture)), .. Commands];
@@ -79,8 +86,13 @@ public sealed record RunCommands(
         CommandRunner.Of(writes).Stage(key, tree, this, context, writes.Dots, slicer);
 
     internal override Sliced<StageResult> Read(LocalWrites writes, Key key, ItemTree tree, in WriteContext context, Slicer slicer) =>
-        CommandRunner.Of(writes).Read(key, tree, this, context, slicer);
+        WantsFootprint
+            ? KeyFootprint.Read(writes, key, tree, this, context, slicer)
+            : CommandRunner.Of(writes).Read(key, tree, this, context, slicer);
 
-    private static KeyCommand? CommandOf(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
+    internal override Sliced<StageResult> Conclude(LocalWrites writes, Key key, Sliced<StageResult> staging, in WriteContext context) =>
+        WantsFootprint ? KeyFootprint.Conclude(writes, key, this, staging, context.Now) : staging;
+
+    internal static KeyCommand? CommandOf(IReadOnlyList<ReadOnlyMemory<byte>> words) =>
         words is [var name, ..] ? KeyCommand.Find(name.Span) : null;
 }

@@ -36,9 +36,9 @@ internal sealed class FeedJournal(int entriesMax)
         (_first, _count) = (0, 0);
     }
 
-    /// <summary>Adds the keys of the given dots to <paramref name="keys"/>.</summary>
+    /// <summary>Reports the key of each recorded range that has some of the given dots, with that range.</summary>
     /// <returns>False if the journal does not have all of the dots.</returns>
-    public bool TryFind(DotSet dots, HashSet<Key> keys)
+    public bool TryFind(DotSet dots, Action<Key, ReplicaId, long, long> report)
     {
         // Every dot is recorded once, so a count shows when all were found. The search starts with the newest entries, because they are requested most often.
         var open = dots.Count;
@@ -48,7 +48,7 @@ internal sealed class FeedJournal(int entriesMax)
             var found = CounterRanges.CountIn(dots.RangesOf(entry.Replica), entry.First, entry.Last);
             if (found == 0) continue;
             open -= found;
-            if (!entry.Key.Flat.IsEmpty) keys.Add(entry.Key);
+            if (!entry.Key.Flat.IsEmpty) report(entry.Key, entry.Replica, entry.First, entry.Last);
         }
 
         return open == 0;

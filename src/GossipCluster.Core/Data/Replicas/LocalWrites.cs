@@ -27,6 +27,10 @@ internal sealed class LocalWrites
 
     public FeatureList<IWorkspace> Workspaces { get; private set; } = new();
 
+    public DurableState Durable => _durable;
+
+    public PendingChanges Pending => _pending;
+
     /// <summary>The dots that the next delta gets.</summary>
     public DotSource Dots => _pending.Own.Source;
 
@@ -67,7 +71,8 @@ internal sealed class LocalWrites
         var building = operation is Procedure procedure
             ? procedure.Stage(this, key, tree, context, slicer)
             : WithoutResult(_stager.Stage(tree, type, operation, context with { Observed = observed }, own.Source, missing, slicer));
-        return StageWhenBuilt(building, type, key, tree, slicer);
+        var staging = StageWhenBuilt(building, type, key, tree, slicer);
+        return operation is Procedure concluding ? concluding.Conclude(this, key, staging, context) : staging;
     }
 
     /// <summary>Runs a procedure that only reads, on the durable state of a key. Stages nothing, and may be called at any time.</summary>

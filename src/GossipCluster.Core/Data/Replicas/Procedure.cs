@@ -20,6 +20,10 @@ public abstract record Procedure : Operation
     /// <summary>Runs without changing anything. While it is paused, the replica may do anything.</summary>
     internal abstract Sliced<StageResult> Read(LocalWrites writes, Key key, ItemTree tree, in WriteContext context, Slicer slicer);
 
+    /// <summary>Adds to the result what is known only when the delta has its dots.</summary>
+    internal virtual Sliced<StageResult> Conclude(LocalWrites writes, Key key, Sliced<StageResult> staging, in WriteContext context) =>
+        staging;
+
     internal sealed override Sliced<OperationError?> Stage(OperationStager stager) =>
         throw new InvalidOperationException("A procedure stages other operations.");
 }

@@ -21,6 +21,9 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     /// <summary>Null without a watcher.</summary>
     public FeedJournal? Journal { get; private set; }
 
+    /// <summary>Counts the full transfers that brought dots. They do not report a key whose changes cancel each other.</summary>
+    public int TransferCount { get; private set; }
+
     /// <summary>Starts to report each key that takes in durable changes, and to remember the keys of the latest dots.</summary>
     /// <param name="changed">Called after the items have changed, perhaps before the clock has. Must not change the replica.</param>
     /// <param name="entriesMax">The number of ranges of dots to remember.</param>
@@ -42,7 +45,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         // That a key expires is no change of its items. A reader may not know it yet.
         var keys = new HashSet<Key>(_expired);
         var unlogged = missing.Intersect(durable.Log.Unlogged.ToSet());
-        if (!unlogged.IsEmpty && Journal?.TryFind(unlogged, keys) != true) return null;
+        if (!unlogged.IsEmpty && Journal?.TryFind(unlogged, (key, _, _, _) => keys.Add(key)) != true) return null;
         foreach (var entry in durable.Log.EntriesOf(missing.Except(unlogged)))
         {
             if (entry is null) return null;
@@ -79,6 +82,25 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         var clock = durable.Clock.ToSet();
         return await KeyStates.ForReader(key, await ReportedTreeOf(key, slicer), clock, durable.Table, slicer);
     }
+
+    /// <summary>The dots that have changed each name since a clock. A name is missing if its dots do not explain its change.</summary>
+    public Dictionary<Key, DotSet> DotsSince(DotSet known)
+    {
+        Dictionary<Key, DotSet> byName = [];
+        var dots = durable.Clock.ToSet().Except(durable.Table.Resolve(known));
+        if (Journal?.TryFind(dots, Add) != true) return [];
+
+        foreach (var name in byName.Keys.Where(name => _expired.Contains(durable.HomeOf(name)))) byName.Remove(name);
+        return byName;
+
+        void Add(Key key, ReplicaId replica, long first, long last)
+        {
+            var name = key.IsAtomic ? Aliases.NameOf(key, durable.TreeOf(key)) : key;
+            byName[name] = byName.GetValueOrDefault(name, DotSet.Empty).Union(DotSet.Of(replica, first, last));
+        }
+    }
+
+    public void NoteTransfer() => TransferCount++;
 
     public void NoteExpired(Key key)
     {

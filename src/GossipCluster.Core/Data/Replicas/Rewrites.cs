@@ -71,6 +71,7 @@ internal sealed class Rewrites(
         var added = clock.Except(durable.Clock.ToSet());
         durable.Clock.Add(added);
         durable.Log.Unlogged.Add(added);
+        if (!added.IsEmpty) feed.NoteTransfer();
         pending.Own.Use(added.LastOf(pending.Own.Id));
     }
 }

@@ -215,4 +215,7 @@ public enum FeedRequestKind
 
     /// <summary>Send what has changed since what the reader knows, or everything, and then end.</summary>
     CatchUp = 2,
+
+    /// <summary>Send the names and dots of future changes, without values. Such a stream cannot be resumed.</summary>
+    Names = 3,
 }

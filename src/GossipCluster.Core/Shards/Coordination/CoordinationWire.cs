@@ -114,7 +114,7 @@ public static class CoordinationWire
         (12, Varint.As(call => new ClockRequest(call), m => m.Call)),
         (13, Fields(Varint, DotSet.Form, Records, (call, clock, idCompactions) => new ClockReply(call, clock, idCompactions), m => (m.Call, m.Clock, m.IdCompactions))),
         (14, Fields(
-            Varint, Number(0, (int)FeedRequestKind.CatchUp, "the kind of a feed request"), Scope, Clock, Clock, Interval,
+            Varint, Number(0, (int)FeedRequestKind.Names, "the kind of a feed request"), Scope, Clock, Clock, Interval,
             (call, kind, scope, known, seen, interval) => new FeedRequest(call, (FeedRequestKind)kind, scope, known, seen, interval),
             m => (m.Call, (int)m.Kind, m.Scope, m.Known, m.Seen, m.Interval))),
         (15, Fields(Varint, PartNumber, Interval, (call, number, interval) => new FeedAck(call, number, interval), m => (m.Call, m.Number, m.Interval))),

@@ -45,11 +45,12 @@ internal sealed class FeedSource
     /// <summary>A node requests changes, or asks this replica to record which keys change.</summary>
     public void Open(NodeName from, CoordinationMessage.FeedRequest request, TimeSpan now)
     {
-        _keepUntil = now + _limits.ResumeWindow;
+        var hasOnlyNames = request.Kind == FeedRequestKind.Names;
+        if (!hasOnlyNames) _keepUntil = now + _limits.ResumeWindow;
         if (request.Kind == FeedRequestKind.Keep) return;
         Remove((from, request.Call));
-        var stream = new FeedStream(_replica, _limits, request.Scope, request.Call, request.Kind == FeedRequestKind.Live,
-            _startWork) { Interval = request.Interval };
+        var stream = new FeedStream(_replica, _limits, request.Scope, request.Call, request.Kind != FeedRequestKind.CatchUp,
+            _startWork) { Interval = request.Interval, HasOnlyNames = hasOnlyNames };
         stream.Begin(request.Known, request.Seen, now);
         _streams.Add((from, request.Call), stream);
         if (stream.IsLive) ListOf(stream, create: true)!.Add(stream);
@@ -60,8 +61,9 @@ internal sealed class FeedSource
     /// <returns>False if the stream no longer exists.</returns>
     public bool Ack(NodeName from, CoordinationMessage.FeedAck ack, TimeSpan now)
     {
-        _keepUntil = now + _limits.ResumeWindow;
-        if (!_streams.TryGetValue((from, ack.Call), out var stream)) return false;
+        var stream = _streams.GetValueOrDefault((from, ack.Call));
+        if (stream is not { HasOnlyNames: true }) _keepUntil = now + _limits.ResumeWindow;
+        if (stream is null) return false;
         stream.Ack(ack.Number, now);
         stream.Interval = ack.Interval;
         IsBusy |= stream.IsBusy;

@@ -33,6 +33,8 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
     private TimeSpan _sentAt;
     private int _sent;
     private int _acked;
+    private int _transferCount = replica.Feed.TransferCount;
+    private Dictionary<Key, DotSet>? _roundDots;
 
     // A part with a large key, which is encoded in slices. Nothing else is sent until it has its state.
     private CoordinationMessage.FeedPart? _large;
@@ -41,6 +43,9 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
     public FeedScope Scope => scope;
 
     public bool IsLive => isLive;
+
+    /// <summary>True if keys have the dots of their changes, and no items. No keys follow a reset.</summary>
+    public bool HasOnlyNames { get; init; }
 
     /// <summary>True for a catch-up that has sent everything, and for a stream that cannot complete its round.</summary>
     public bool IsOver { get; private set; }
@@ -99,6 +104,7 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
             BeginRound();
         }
 
+        if (HasOnlyNames && (_hasOverflown || _transferCount != replica.Feed.TransferCount)) SkipToNow();
         if (!_inRound && _hasOverflown)
         {
             // Find again what has changed since the last complete round. If that is impossible, send everything.
@@ -114,6 +120,7 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
             foreach (var key in _pending) _round.Enqueue(key);
             _pending.Clear();
             _nextRoundAt = now + Interval;
+            if (HasOnlyNames) _roundDots = replica.Feed.DotsSince(_position!);
         }
 
         return _inRound ? PartOfRound(now) : Heartbeat(now);
@@ -133,6 +140,15 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
     {
         (_inRound, _roundClock, _walk) = (true, replica.Clock, null);
         _round.Clear();
+    }
+
+    private void SkipToNow()
+    {
+        StartRound();
+        _pending = [];
+        _hasOverflown = false;
+        _transferCount = replica.Feed.TransferCount;
+        _isReset = true;
     }
 
     private void TakeEverything()
@@ -167,6 +183,7 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
         // A fallback has dropped its data after a handoff. The remaining keys would look deleted, so the reader must ask again.
         IsOver = !replica.HasAll(_roundClock);
         if (IsOver) return null;
+        if (HasOnlyNames) return PartOfNames(now);
         if (_round.Count == 0 && _walk is { } from)
         {
             foreach (var key in replica.Feed.KeysFrom(from, out _walk))
@@ -188,6 +205,16 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
         var part = _large = NewPart(states: null);
         startWork(async slicer => _large = part with { States = await replica.Feed.ValueStateOf(large, _encoding = slicer) });
         return TakeLarge(now);
+    }
+
+    private CoordinationMessage.FeedPart PartOfNames(TimeSpan now)
+    {
+        var builder = new KeyStates.Builder(replica.Table, _roundClock, DotSet.Empty);
+        while (builder.BodyBytes < limits.PartBytesMax && _round.TryDequeue(out var key))
+            builder.Add(key, ItemTree.Empty, _roundDots?.GetValueOrDefault(key) ?? DotSet.Empty);
+
+        if (_round.Count == 0) _roundDots = null;
+        return Send(NewPart(builder.Count > 0 ? builder.Build() : null), now);
     }
 
     private CoordinationMessage.FeedPart NewPart(Record? states)

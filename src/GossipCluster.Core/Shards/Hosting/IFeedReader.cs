@@ -21,6 +21,9 @@ public interface IFeedReader
 
     /// <summary>The shortest time between two deliveries. It depends on the number of watchers.</summary>
     TimeSpan Interval { get; }
+
+    /// <summary>True if it needs no values. It has no watchers, and gets a notice without a part when it loses its source.</summary>
+    bool WantsOnlyNames => false;
 }
 
 /// <summary>What a watcher is sent first. After that it receives only changes.</summary>

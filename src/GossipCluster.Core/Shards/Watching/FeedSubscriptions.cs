@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 
@@ -41,7 +42,18 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
 
     public override void ViewChanged(ShardView before) => ReviewSources();
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable) => ReviewSources();
+    /// <remarks>A source on the smaller side of a split sees no changes. A new stream tells a reader of names about that.</remarks>
+    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    {
+        ReviewSources();
+        if (isReachable) return;
+
+        foreach (var subscription in _subscriptions)
+        {
+            if (subscription is { Reader.WantsOnlyNames: true, HasStarted: true } && LacksMajority(subscription.Address, node))
+                Follow(subscription);
+        }
+    }
 
     /// <summary>A reader got its first watcher.</summary>
     public void Open(IFeedReader reader)
@@ -54,7 +66,7 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         {
             _subscriptions.Add(subscription);
             Follow(subscription);
-            Keep(subscription);
+            if (!reader.WantsOnlyNames) Keep(subscription);
         }
     }
 
@@ -179,7 +191,8 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         if (shard.Now < _keepAt) return;
         _keepAt = shard.Now + KeepInterval;
         ReviewSources();
-        foreach (var subscription in _subscriptions.DistinctBy(subscription => subscription.Address).ToArray()) Keep(subscription);
+        var resumable = _subscriptions.Where(subscription => !subscription.Reader.WantsOnlyNames);
+        foreach (var subscription in resumable.DistinctBy(subscription => subscription.Address).ToArray()) Keep(subscription);
     }
 
     /// <summary>
@@ -209,7 +222,8 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         subscription.RetryAt = shard.Now + RetryInterval;
         if (SourceFor(subscription) is not { } source) return;
         subscription.Source = source;
-        Begin(subscription, FeedRequestKind.Live, subscription.Position, subscription.Seen);
+        if (subscription.Reader.WantsOnlyNames) Begin(subscription, FeedRequestKind.Names, known: null, seen: null);
+        else Begin(subscription, FeedRequestKind.Live, subscription.Position, subscription.Seen);
     }
 
     private void Leave(FeedSubscription subscription)
@@ -218,6 +232,8 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         // this.
         foreach (var catchUp in subscription.Running.ToArray()) Close(catchUp);
         Close(subscription);
+        if (subscription is { Reader.WantsOnlyNames: true, HasStarted: true })
+            shard.Effects.Notify(new FeedNotice(subscription.Reader, subscription.Address.Partition, Part: null));
         (subscription.Source, subscription.HasStarted) = (null, false);
     }
 
@@ -313,6 +329,13 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         bool CanFollow(NodeName node) => CanAsk(node, subscription) && !subscription.Avoids(node, shard.Now);
     }
 
+    /// <summary>True if a node is a primary, and most primaries of its region cannot be reached.</summary>
+    private bool LacksMajority(ReplicaAddress address, NodeName lost) =>
+        shard.View.Ring.PreferenceList(address.Partition).RegionsFor(shard.Self)
+            .Select(region => region.Take(address.N).ToList())
+            .Any(primaries => primaries.Contains(lost) && 2 * primaries.Count(shard.Reaches) <= primaries.Count);
+
     private bool CanAsk(NodeName peer, FeedSubscription subscription) =>
-        shard.Reachable.Contains(peer) && (subscription.Reader.Scope.Needs is not { } needed || shard.View.Can(peer, needed));
+        shard.Reachable.Contains(peer) && (subscription.Reader.Scope.Needs is not { } needed || shard.View.Can(peer, needed))
+        && (!subscription.Reader.WantsOnlyNames || shard.View.Can(peer, Capability.NameFeeds));
 }
