@@ -42,6 +42,7 @@
     - href: develop/redis-notifications.md
     - href: develop/import-export.md
     - href: develop/moving-from-redis.md
+    - href: develop/redis-client-cache.md
     - href: develop/moving-from-riak.md
     - href: develop/moving-from-akka-distributeddata.md
     - href: samples/Shop/README.md
