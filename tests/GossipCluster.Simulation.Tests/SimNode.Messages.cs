@@ -7,6 +7,7 @@ using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Wire;
+using GossipCluster.Simulation.Tests.Shards.Tracking;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -106,7 +107,10 @@ internal sealed partial class SimNode : IShardEffects
 
     public void Notify(in FeedNotice notice)
     {
-        if (!Dies) world.Watcher?.Receive(this, notice);
+        if (Dies) return;
+
+        if (notice.Reader is TrackingNode tracking) tracking.Receive(notice);
+        else world.Watcher?.Receive(this, notice);
     }
 
     private void Receive(int partition, NodeName from, PeerMessage message, int bytes)

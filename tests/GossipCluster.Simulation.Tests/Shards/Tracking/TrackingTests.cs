@@ -1,0 +1,118 @@
+using GossipCluster.Core.Shards.Tracking;
+using GossipCluster.Simulation.Tests.Decisions;
+
+namespace GossipCluster.Simulation.Tests.Shards.Tracking;
+
+/// <summary>The caches of Redis clients in a cluster (docs/design.md#0104).</summary>
+public sealed class TrackingTests
+{
+    private static readonly Dictionary<string, TrackingRules> Mutants = new(StringComparer.Ordinal)
+    {
+        [nameof(TrackingRules.ChecksLag)] = new() { ChecksLag = false },
+        [nameof(TrackingRules.ChecksOvertaking)] = new() { ChecksOvertaking = false },
+        [nameof(TrackingRules.InvalidatesAtGaps)] = new() { InvalidatesAtGaps = false },
+        [nameof(TrackingRules.TimesExpiry)] = new() { TimesExpiry = false },
+        [nameof(TrackingRules.AnnouncesWrites)] = new() { AnnouncesWrites = false },
+    };
+
+    [Fact]
+    public void No_cache_stays_stale_after_the_faults() => Seeds.Run(
+        countDefault: 60, [CachingClients.AreCurrent, CachingClients.SeeOwnWrites],
+        (seed, trace) => RunOf(seed, TrackingRules.Standard, trace));
+
+    [Theory]
+    [InlineData(nameof(TrackingRules.ChecksLag), 0)]
+    [InlineData(nameof(TrackingRules.ChecksOvertaking), 0)]
+    [InlineData(nameof(TrackingRules.InvalidatesAtGaps), 0)]
+    [InlineData(nameof(TrackingRules.TimesExpiry), 0)]
+    [InlineData(nameof(TrackingRules.AnnouncesWrites), 0)]
+    public void A_cache_is_stale_without_a_rule(string rule, int known) =>
+        Seeds.AssertAny(known, seed => Seeds.Shows(RunOf(seed, Mutants[rule], trace: false), CachingClients.Stale));
+
+    [Fact]
+    public void The_feed_sends_no_values_and_stops_with_its_reader()
+    {
+        var story = new Scenario(nodes: 3);
+        var node = Caching(story, story[0], TrackingRules.Standard);
+
+        new CachedCall(story.World, $"SET k {new string('x', 50_000)}").SendTo(story[1]);
+        story.Pass(2);
+        Assert.Empty(node.Caches[0].Values);
+        Assert.InRange(node.ReceivedBytes, 1, 200);
+
+        story[0].Do(shard => shard.Parts.Subscriptions.Close(node));
+        story.Pass(2);
+        Assert.DoesNotContain(story.Nodes, each => each.Shard.HasFeeds || each.ReplicaOf(0).Feed.IsWatched);
+    }
+
+    [Fact]
+    public void A_node_empties_its_caches_when_it_loses_the_majority()
+    {
+        var story = new Scenario(nodes: 3);
+        var node = Caching(story, story[0], TrackingRules.Standard);
+
+        story[0].Suspect(story[1].Name);
+        Assert.Single(node.Caches[0].Values);
+
+        story[0].Suspect(story[2].Name);
+        Assert.Empty(node.Caches[0].Values);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void A_write_that_was_read_and_then_lost_with_its_disk_is_invalidated(bool awaitsSeenChanges, int staleCount)
+    {
+        var story = new Scenario(Mutant.None, nodes: 3, n: 3, isWatched: true);
+        var node = ReadingAhead(story, new TrackingRules { AwaitsSeenChanges = awaitsSeenChanges });
+
+        story.LoseDisk(story[1]);
+        story.Pass(35);
+
+        Assert.Equal(staleCount, node.Caches[0].Values.Count);
+    }
+
+    [Fact]
+    public void A_write_that_was_read_is_invalidated_if_a_full_transfer_brings_it_with_its_delete()
+    {
+        var story = new Scenario(Mutant.None, nodes: 3, n: 3, logEntriesMax: 2, isWatched: true);
+        var node = ReadingAhead(story, TrackingRules.Standard);
+        foreach (var command in (string[])["DEL k", "SET a 1", "SET b 1", "SET c 1"]) WriteAlone(story, command);
+
+        story.Sync(asker: story[0], peer: story[1]);
+        story.Pass(2);
+
+        Assert.Empty(node.Caches[0].Values);
+    }
+
+    /// <summary>The feed follows the first node. Its client has read a write that only the second node has.</summary>
+    private static TrackingNode ReadingAhead(Scenario story, TrackingRules rules)
+    {
+        var node = Caching(story, story[0], rules);
+        WriteAlone(story, "SET k 1");
+        new CachedCall(story.World, "GET k").SendFor(node, node.Caches[0], replica: story[1]);
+        story.Settle();
+        Assert.Equal("1", node.Caches[0].Values["k"].Text);
+        return node;
+    }
+
+    private static void WriteAlone(Scenario story, string command) => story.Unheard(() =>
+    {
+        new CachedCall(story.World, command) { W = 1 }.SendTo(story[1]);
+        story.Settle();
+    });
+
+    private static DecidingRun RunOf(int seed, TrackingRules rules, bool trace) =>
+        new(seed, random => new CachingClients(random, rules), trace: trace);
+
+    /// <summary>A node whose first client has the key <c>k</c> in its cache.</summary>
+    private static TrackingNode Caching(Scenario story, SimNode at, TrackingRules rules)
+    {
+        var node = new TrackingNode(story.World, at, new Tracker(bytesMax: 1 << 20) { Rules = rules });
+        story.Pass(1);
+        new CachedCall(story.World, "GET k").SendFor(node, node.Caches[0]);
+        story.Pass(1);
+        Assert.Single(node.Caches[0].Values);
+        return node;
+    }
+}
