@@ -77,6 +77,10 @@ public sealed class TrackingOracleTests(RedisNode node)
         var random = new Random(database + mode.Length);
         var (reads, writes) = database == Twins.Atomic ? (AtomicReads, AtomicWrites) : (Reads, Writes);
 
+        // A decision is answered before its replica has it. So the feed may still report the FLUSHDB.
+        await writer.CompareAsync("SET start 1");
+        if (mode.Contains("BCAST", StringComparison.Ordinal)) await Task.WhenAll(redis.TakeAsync("start"), ours.TakeAsync("start"));
+
         for (var step = 1; step <= 100 * Rounds; step++)
         {
             var isRead = random.Next(2) == 0;
