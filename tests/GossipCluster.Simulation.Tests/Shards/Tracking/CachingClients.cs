@@ -25,7 +25,7 @@ internal sealed class CachingClients(Random random, TrackingRules rules) : IDeci
     private readonly int _stepsMax = random.Next(6, 60);
     private int _steps;
 
-    public TimeSpan SkewMax => TimeSpan.FromMilliseconds(400);
+    public TimeSpan SkewMax => TimeSpan.FromSeconds(2);
 
     public bool AreDone => _steps >= _stepsMax;
 
@@ -47,12 +47,13 @@ internal sealed class CachingClients(Random random, TrackingRules rules) : IDeci
             .Replace("#", value, StringComparison.Ordinal);
         SendByAny(world, write);
         for (var read = 0; read < 5; read++) SendByAny(world, $"GET k{key - random.Next(2)}");
+        SendByAny(world, $"GET k{random.Next(key + 1)}");
     }
 
     public void CheckHistory(Simulation world)
     {
         // All replies arrive, and all keys with a time to live expire on every clock.
-        world.Advance(TimeSpan.FromSeconds(1));
+        world.Advance(SkewMax + TimeSpan.FromSeconds(1));
         var cached = _nodes.Where(node => node.IsConnected)
             .SelectMany(node => node.Caches.SelectMany(cache => cache.Values.Keys.Select(key => (node.Node, Cache: cache, Key: key))))
             .ToLookup(entry => entry.Key, StringComparer.Ordinal);
@@ -90,7 +91,9 @@ internal sealed class CachingClients(Random random, TrackingRules rules) : IDeci
             Decides = random.Next(8) == 0,
             Delay = world.Delay(Pick([1, 1, 100])),
         };
-        call.SendFor(node, Pick(node.Caches));
+
+        // A node forwards to any primary if its first choice is slow.
+        call.SendFor(node, Pick(node.Caches), replica: random.Next(3) == 0 ? Pick(_nodes).Node : null);
     }
 
     private T Pick<T>(IReadOnlyList<T> from) => from[random.Next(from.Count)];

@@ -21,11 +21,11 @@ public sealed class TrackingTests
         (seed, trace) => RunOf(seed, TrackingRules.Standard, trace));
 
     [Theory]
-    [InlineData(nameof(TrackingRules.ChecksLag), 0)]
+    [InlineData(nameof(TrackingRules.ChecksLag), 1)]
     [InlineData(nameof(TrackingRules.ChecksOvertaking), 0)]
-    [InlineData(nameof(TrackingRules.InvalidatesAtGaps), 0)]
-    [InlineData(nameof(TrackingRules.TimesExpiry), 0)]
-    [InlineData(nameof(TrackingRules.AnnouncesWrites), 0)]
+    [InlineData(nameof(TrackingRules.InvalidatesAtGaps), 5)]
+    [InlineData(nameof(TrackingRules.TimesExpiry), 4)]
+    [InlineData(nameof(TrackingRules.AnnouncesWrites), 1)]
     public void A_cache_is_stale_without_a_rule(string rule, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(RunOf(seed, Mutants[rule], trace: false), CachingClients.Stale));
 
@@ -51,10 +51,12 @@ public sealed class TrackingTests
         var story = new Scenario(nodes: 3);
         var node = Caching(story, story[0], TrackingRules.Standard);
 
-        story[0].Suspect(story[1].Name);
+        story.Crash(story[1]);
+        story.Settle();
         Assert.Single(node.Caches[0].Values);
 
-        story[0].Suspect(story[2].Name);
+        story.Crash(story[2]);
+        story.Settle();
         Assert.Empty(node.Caches[0].Values);
     }
 
