@@ -17,7 +17,7 @@ internal static class BackupPalette
     private static readonly CommandArgument Put = new(
         "--put",
         "Write the values back: adds missing keys, elements and fields, and sets registers and flags. Later additions stay. "
-            + "Exit code 3: a counter, limit, list or stream has changed since and keeps its value, or all keys have expired.",
+            + "Exit code 3: a counter, limit, list, bitmap or stream has changed since and keeps its value, or all keys have expired.",
         ArgumentKind.Flag);
 
     private static readonly CommandArgument Replace = new(
@@ -132,7 +132,8 @@ internal static class BackupPalette
         if (put.Incomplete > 0)
         {
             run.Output.Progress($"{KeyProgress.KeysAre(put.Incomplete)} not as in the backup, because {Put.Name} changes no counter, "
-                + $"limit, list or stream that exists, nor the kind of a Redis value. To replace the whole keys, add {Replace.Name}.");
+                + "limit, list, bitmap or stream that exists, nor the kind of a Redis value. "
+                + $"To replace the whole keys, add {Replace.Name}.");
         }
 
         return put.Incomplete > 0 || put.Written == 0 ? ExitCode.WithFailures : ExitCode.Done;

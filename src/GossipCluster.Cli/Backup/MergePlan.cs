@@ -24,6 +24,7 @@ internal sealed class MergePlan
         if (present is not { } now) Writes = key;
         else if (key.Datatype == "document") Keep(key.Value, now, "the document", key.Datatype);
         else if (IsStream(key.Value) || IsStream(now)) Keep(key.Value, now, "the stream");
+        else if (IsBitmap(key.Value) || IsBitmap(now)) Keep(key.Value, now, "the bitmap");
         else if (PartOf(key.Datatype, key.Value, now, path: string.Empty) is { } part && !KeepsAll(part))
             Writes = key with { Value = JsonSerializer.SerializeToElement(part, KeyContent.Json) };
     }
@@ -47,6 +48,10 @@ internal sealed class MergePlan
 
     private bool IsStream(JsonElement value) =>
         _isRedis && value.ValueKind == JsonValueKind.Object && value.TryGetProperty(RedisEntry.StreamField, out _);
+
+    /// <summary>Its old chunks would mix with the newer ones.</summary>
+    private bool IsBitmap(JsonElement value) =>
+        _isRedis && value.ValueKind == JsonValueKind.Object && value.TryGetProperty("bits_map", out _);
 
     /// <summary>Even an empty write would give the key its old expiry.</summary>
     private bool KeepsAll(JsonNode part) => _kept.Count > 0 && part is JsonObject { Count: 0 };

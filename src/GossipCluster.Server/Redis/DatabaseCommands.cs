@@ -20,6 +20,7 @@ internal static class DatabaseCommands
             "In the databases 0 to 15, each call goes through at least one whole partition, so it can return far more keys than "
             + "`COUNT`. By default, a partition has 1/64 of the keys.")
         { Run = ScanAsync },
+        RandomKey.Command,
         new("KEYS", 2) { Run = async (client, args) => (await ListAsync(client, new ScanOptions(0, new Glob(args.Next()), long.MaxValue))).Keys },
         new(
             "DBSIZE", 1,

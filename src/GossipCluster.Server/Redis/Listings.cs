@@ -6,7 +6,8 @@ namespace GossipCluster.Node.Redis;
 /// <summary>A command on all keys consists of many quick steps. It is recorded as one request, and its steps make no key hot.</summary>
 internal static class Listings
 {
-    public static bool Include(RedisCommand command) => command.Name is "KEYS" or "SCAN" or "DBSIZE" or "FLUSHDB" or "FLUSHALL";
+    public static bool Include(RedisCommand command) =>
+        command.Name is "KEYS" or "SCAN" or "RANDOMKEY" or "DBSIZE" or "FLUSHDB" or "FLUSHALL";
 
     /// <summary>All its time counts as the wait for the nodes that have the keys.</summary>
     public static void Record(RedisConnection client, RedisCommand command, TimeSpan took)

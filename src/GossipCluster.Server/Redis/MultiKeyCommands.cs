@@ -20,7 +20,7 @@ internal static class MultiKeyCommands
     {
         Keys = command.Keys,
         Plan = args => command.Plan(args) is { Then: null } plan ? CommandPlan.Of(plan) : throw Transaction.Refusal(command.Name),
-        Run = command.Stores ? (client, args) => StoreAsync(client, command.Name, command.Plan(args)) : null,
+        Run = command.Stores || command.RunsAlone ? (client, args) => StoreAsync(client, command.Name, command.Plan(args)) : null,
     };
 
     private static async ValueTask<RedisReply?> StoreAsync(RedisConnection client, string command, KeyPlan read)

@@ -12,8 +12,6 @@ internal static class RefusedCommands
     [
         ("FCALL FCALL_RO FUNCTION", "Nodes store no functions. Use EVAL."),
         ("MOVE SWAPDB", "A change of two databases cannot be atomic. Write the new key, then delete the old one."),
-        ("SETBIT GETBIT BITCOUNT BITPOS BITOP BITFIELD BITFIELD_RO", "Concurrent writes to different bits would overwrite each other. Use a set or a hash."),
-        ("LCS RANDOMKEY", "Read the values, and compute the result in your application."),
         ("SAVE BGSAVE BGREWRITEAOF LASTSAVE", "Every write is on disk before its reply. To copy data, use gossip backup."),
         ("DUMP MIGRATE", "A node cannot write the internal format of Redis. To copy data, use gossip export or gossip backup."),
         ("RESTORE RESTORE-ASKING", $"A node cannot read the format of DUMP. {UseImport}"),

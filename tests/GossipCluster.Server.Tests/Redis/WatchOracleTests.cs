@@ -19,6 +19,8 @@ public sealed class WatchOracleTests(RedisNode node)
             + "|EVAL return(redis.call('GET',KEYS[1])) 1 k|EVAL return(redis.call('SET',KEYS[1],7)) 1 k"),
         ("SET k 7 EXAT 5000000000; SET j 7", "EXPIREAT k 5000000000|PEXPIREAT k 5000000000000 GT|EXPIREAT k 6000000000 NX|PERSIST k"
             + "|GETEX k PERSIST|GETEX k EXAT 5000000000|RENAME j k|RENAMENX j k|COPY j k|COPY j k REPLACE"),
+        ("SETBIT k 1 1", "SETBIT k 1 1|SETBIT k 1 0|SETBIT k 2 0|SETBIT k 99 0|BITFIELD k GET u8 0|BITFIELD k SET u8 0 64"
+            + "|BITFIELD k INCRBY u8 0 0|BITFIELD k INCRBY u8 0 1|BITOP OR k k|BITOP NOT j k|BITOP AND k none|INCR k"),
         ("INCRBY k 7", "INCRBY k 0|DECRBY k 0|INCRBYFLOAT k 0"),
         ("HINCRBY k a 7", "HINCRBY k a 0|HINCRBYFLOAT k a 0"),
         ("HSET k a 1", "HSET k a 1|HSET k b 1|HMSET k a 1|HSETNX k a 2|HDEL k a|HDEL k b|HINCRBY k a 0|HINCRBYFLOAT k a 0"),

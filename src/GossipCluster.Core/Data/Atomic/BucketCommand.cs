@@ -27,6 +27,7 @@ public sealed class BucketCommand
             .Concat(StreamRead.Commands)
             .Concat(StreamSubcommands.All)
             .Concat(BucketScript.Commands)
+            .Append(RandomKeyCommand.Command)
             .Concat(PlannedCommand.All.Select(Of))
             .UnionBy(KeyCommand.All.Values.Select(Of), command => command.Name, StringComparer.Ordinal)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
@@ -99,6 +100,7 @@ public sealed class BucketCommand
         var replies = new RedisReply[plan.Steps.Count];
         for (var i = 0; i < replies.Length; i++) replies[i] = await bucket.Try(plan.Steps[i]);
 
+        if (plan.WorkOf is { } workOf) bucket.Spend(workOf(replies));
         var reply = await plan.Combine(replies, bucket.Slicer);
         return plan.Then is null || reply is RedisReply.Failure ? reply : await Run(bucket, plan.Then(reply));
     }

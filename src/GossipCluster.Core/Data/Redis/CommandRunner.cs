@@ -8,13 +8,13 @@ namespace GossipCluster.Core.Data.Redis;
 
 /// <summary>Runs the Redis commands of one replica, in order. One that fails does not stop the others, as in Redis.</summary>
 internal sealed class CommandRunner(
-    ReplicaTable table, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts, KeyEnds ends)
+    DurableState durable, DeltaBuilder delta, OperationStager stager, OperationLimits limits, IScriptEngine? scripts, KeyEnds ends)
     : IWorkspace
 {
     // Other keys of the partition wait while commands run. See KeyDraft.Work.
     public const long PipelineWorkMax = 1 << 20;
 
-    private readonly OperationSequence _steps = new(table, delta, stager, limits);
+    private readonly OperationSequence _steps = new(durable.Table, delta, stager, limits);
     private readonly MemberIndexes _indexes = new();
 
     // A request takes the draft, and returns it at its end. While a request is paused, others make their own.
@@ -30,7 +30,7 @@ internal sealed class CommandRunner(
 
     public static CommandRunner Of(LocalWrites writes) => writes.Workspace(static (durable, delta, stager) =>
         new CommandRunner(
-            durable.Table, delta, stager, durable.Options.Limits, durable.Options.Features.Find<IScriptEngine>(), new KeyEnds(durable)));
+            durable, delta, stager, durable.Options.Limits, durable.Options.Features.Find<IScriptEngine>(), new KeyEnds(durable)));
 
     /// <summary>Runs commands on the staged items of a key, and leaves their effect in the delta builder. One call at a time.</summary>
     public Sliced<StageResult> Stage(
@@ -69,7 +69,7 @@ internal sealed class CommandRunner(
     private KeyDraft TakeDraft()
     {
         (var draft, _idle) = (_idle, null);
-        return draft ?? new KeyDraft(table, _indexes) { Scripts = scripts };
+        return draft ?? new KeyDraft(durable.Table, _indexes) { Durable = durable, Scripts = scripts };
     }
 
     private async Sliced<StageResult> Run(KeyDraft key, RunCommands run, (int Place, RedisReply Reply)? aborted = null)

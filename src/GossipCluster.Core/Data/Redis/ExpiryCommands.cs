@@ -31,10 +31,9 @@ internal static class ExpiryCommands
         new("PEXPIRETIME", 2, Read, (key, _) => EndOf(key, 1, 0)),
     ];
 
-    /// <summary>Reads the number after EX, PX, EXAT or PXAT, as the time from now.</summary>
-    public static TimeSpan ReadOption(KeyDraft key, Arguments args, string option) => option is "EX" or "PX" or "EXAT" or "PXAT"
-        ? ReadTime(key, args, option[0] == 'E' ? Second : 1, option.Length == 2 ? key.Now : 0, least: 1)
-        : throw RedisCommandException.Syntax;
+    /// <summary>Parses the number after EX, PX, EXAT or PXAT, as the time from now.</summary>
+    public static TimeSpan TimeOf(KeyDraft key, Arguments args, string option, ReadOnlyMemory<byte> word) =>
+        ReadTime(key, args, word, option[0] == 'E' ? Second : 1, option.Length == 2 ? key.Now : 0, least: 1);
 
     /// <summary>Returns false if the key does not exist.</summary>
     public static async Sliced<bool> Renew(KeyDraft key, TimeSpan timeToLive)
@@ -57,9 +56,9 @@ internal static class ExpiryCommands
 
     private static RedisReply EndOf(KeyDraft key, int unit, long origin) => Of(!key.Exists ? -2 : key.View.End is { } end ? (end - origin + (unit / 2)) / unit : -1);
 
-    private static TimeSpan ReadTime(KeyDraft key, Arguments args, int unit, long origin, long least)
+    private static TimeSpan ReadTime(KeyDraft key, Arguments args, ReadOnlyMemory<byte> word, int unit, long origin, long least)
     {
-        var number = args.NextInteger();
+        var number = RedisText.IntegerOf(word.Span) ?? throw new RedisCommandException(Arguments.NotInteger);
         if (number < least || number > (long.MaxValue - origin) / unit) throw new RedisCommandException($"ERR invalid expire time in '{args.Name.ToLowerInvariant()}' command");
         return TimeSpan.FromMilliseconds(Math.Clamp(origin + (number * unit), key.Now, MillisecondsMax) - key.Now);
     }
@@ -67,7 +66,7 @@ internal static class ExpiryCommands
     private static async Sliced<RedisReply> Expire(KeyDraft key, Arguments args, int unit, long origin)
     {
         var conditions = ConditionsOf(args.Words.Skip(2));
-        var time = ReadTime(key, args, unit, origin, long.MinValue / unit);
+        var time = ReadTime(key, args, args.Next(), unit, origin, long.MinValue / unit);
         var before = key.View.End is { } end ? TimeSpan.FromMilliseconds(end - key.Now) : TimeToLive.Never;
         var holds = conditions.All(condition => condition switch
         {

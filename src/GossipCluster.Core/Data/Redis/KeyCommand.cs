@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Frozen;
 using System.Text;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using GossipCluster.Core.Data.Redis.Notifications;
 using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Slicing;
@@ -44,6 +45,8 @@ public sealed class KeyCommand
             .Append(SizeCommand.Command)
             .Concat(Geo.GeoCommands.All)
             .Concat(EventSteps.Commands)
+            .Concat(BitCommands.All)
+            .Append(KeySample.Command)
             .ToFrozenDictionary(command => command.Name, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The name in capitals.</summary>

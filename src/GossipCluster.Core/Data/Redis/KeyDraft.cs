@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis.Notifications;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
@@ -25,6 +26,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     private ulong _random;
 
     public Key Key => _key;
+
+    /// <summary>The replica, without staged changes. Only <see cref="KeySample"/> looks at its other keys.</summary>
+    public required DurableState Durable { get; init; }
 
     /// <summary>Null if this node runs no scripts.</summary>
     public IScriptEngine? Scripts { get; init; }
@@ -171,6 +175,8 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     /// <summary>Applies an operation to the whole key. Without a time to live, an existing key keeps its own.</summary>
     public async Sliced Apply(Operation operation, TimeSpan? timeToLive = null, bool fitsFullKey = false)
     {
+        // A new value must not inherit the expiry of a deleted bitmap.
+        if (timeToLive is null && _view is { HasOnlyLateBits: true }) timeToLive = DefaultTimeToLive;
         var step = new WriteContext(_time, TimeToLive: new TimeToLive(DefaultTimeToLive, timeToLive))
         {
             OmitsPresence = true,

@@ -37,6 +37,9 @@ public sealed class KeyPlan
     /// <summary>Says which errors of steps are a normal result. Any other one is the reply of the plan.</summary>
     internal Func<string, bool> Tolerates { get; init; } = static _ => false;
 
+    /// <summary>The <see cref="ICommandScope.Work"/> of combining the replies; null if that is no more than reading them.</summary>
+    internal Func<RedisReply[], long>? WorkOf { get; init; }
+
     /// <summary>Runs a command on each key, and adds up the replies.</summary>
     public static KeyPlan Count(string command, IEnumerable<ReadOnlyMemory<byte>> keys) =>
         new(KeyStep.Each(command, keys), (counts, _) => RedisReply.Of(counts.Sum(count => ((RedisReply.Whole)count).Value)));

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
@@ -61,6 +62,12 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     /// <summary>When an existing key expires, in milliseconds since 1970 UTC; null if it does not.</summary>
     public long? End => Notes is not null && ValueReader.EndOf(tree, Notes) is > 0 and < Lifespan.Never and var end ? end : null;
 
+    /// <summary>True if the key has items of bit writes, whether they are part of its value or not.</summary>
+    public bool HasBits => HasContent(Chunks.Path);
+
+    /// <summary>True if the key was found missing, although it has items of bit writes that were concurrent with its delete.</summary>
+    public bool HasOnlyLateBits => _first == Fields.Length && HasBits;
+
     /// <summary>The <see cref="KeyVersion"/>, once it was computed.</summary>
     public string? Version { get; set; }
 
@@ -118,6 +125,8 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
     public FieldName[] UsedFields(int skipped = 0)
     {
         FieldName[] used = [];
+        if (skipped > 0 && IsOneRegister(out _)) return used;
+        if (HasBits) used = [BitmapLayout.Field];
         for (var i = skipped; i < Fields.Length; i++)
         {
             if (HasContent(Paths[i])) used = [.. used, Fields[i]];
@@ -125,6 +134,18 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
 
         if (IsStream) used = [.. used, .. StreamView.UsedFields(this)];
         return HasContent(HllHashPath) ? [.. used, HllHashField] : used;
+    }
+
+    /// <summary>True if the value is one version of a string and nothing else, as after SET. Then no other field needs a lookup.</summary>
+    public bool IsOneRegister(out ReadOnlyMemory<byte> text)
+    {
+        text = default;
+        var items = tree.GetEnumerator();
+        if (!items.MoveNext()) return false;
+        var first = items.Current;
+        if (!first.Path.StartsWith(Paths[0]) || first.Path[Paths[0].Length] != ItemPath.Value || !Counts(first)) return false;
+        text = first.PayloadMemory[^RegisterBuilder.ValueOf(first.Payload).Length..];
+        return !items.MoveNext() || !ItemPath.IsOfValue(items.Current.Path);
     }
 
     /// <summary>The value of the register at a path; null if there is none.</summary>
@@ -176,9 +197,12 @@ internal sealed class KeyView(ItemTree tree, ReplicaTable table, long now)
 
     private int FirstUsed()
     {
+        if (tree.IsEmpty) return Fields.Length;
         var first = 0;
         while (first < Fields.Length && !HasContent(Paths[first])) first++;
-        return first;
+
+        // A string that only bit writes have made comes after all other types.
+        return first == Fields.Length && Chunks.GenerationOver(this, text: null) is not null ? 0 : first;
     }
 
     private ItemTree.Enumerator ItemsOf(DataType type, ReadOnlyMemory<byte> member) =>

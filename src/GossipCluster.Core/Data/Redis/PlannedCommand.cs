@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using GossipCluster.Core.Data.Types;
 using static GossipCluster.Core.Data.Redis.KeyUse;
 using static GossipCluster.Core.Data.Redis.RedisReply;
@@ -22,6 +23,8 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
         new("UNLINK", -2, Edit, args => KeyPlan.Count("DEL", args.Rest())),
         new("EXISTS", -2, Read, args => KeyPlan.Count("EXISTS", args.Rest())),
         new("TOUCH", -2, Read, args => KeyPlan.Count("EXISTS", args.Rest())),
+        BitOperation.Command,
+        LcsCommand.Command,
         new("MGET", -2, Read, GetAll),
         new("MSET", -3, Write, SetAll) { Keys = (1, -1, 2) },
         .. Geo.GeoCommands.Planned,
@@ -41,6 +44,9 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
 
     /// <summary>True if its plan can have a <see cref="KeyPlan.Then"/>.</summary>
     public bool Stores { get; init; }
+
+    /// <summary>True if its reply takes long to compute, so that other clients must be served between the calls of a pipeline.</summary>
+    public bool RunsAlone { get; init; }
 
     /// <summary>A key of another type counts as missing. A key that cannot be read does not.</summary>
     private static KeyPlan GetAll(Arguments args) =>

@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Data.Redis;
 /// <summary>Numbers and names as Redis writes them.</summary>
 public static class RedisText
 {
-    private const int NumberBytesMax = 400;
+    internal const int NumberBytesMax = 400;
 
     private static ReadOnlySpan<byte> Escape => "base64:"u8;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Data.Types;
 
@@ -21,9 +22,13 @@ public abstract record RedisValue
     {
         ArgumentNullException.ThrowIfNull(key);
         if (isAtomic && key[KeyView.StreamField] is DataValue.Register last) return StreamOf(key, last);
-        if (TextOf(KeyView.StringFields.Select(field => key[field])) is { } text) return new Text(text);
-        return KeyView.Fields.Skip(KeyView.StringFields.Length).Select(field => Of(key, key[field])).OfType<RedisValue>().FirstOrDefault();
+        if (TextOf(KeyView.StringFields.Select(field => key[field])) is { } text) return WithBits(key, text);
+        return KeyView.Fields.Skip(KeyView.StringFields.Length).Select(field => Of(key, key[field])).OfType<RedisValue>().FirstOrDefault()
+            ?? WithBits(key, text: null);
     }
+
+    private static Text? WithBits(DataValue.Map key, ReadOnlyMemory<byte>? text) =>
+        BitmapLayout.Decode(key, text) is { } bytes ? new Text(bytes) : null;
 
     private static RedisValue? Of(DataValue.Map key, DataValue? content) => content switch
     {
@@ -68,7 +73,7 @@ public abstract record RedisValue
         return StringPlace.TextOf(found.Text, found.Count, found.Fraction);
     }
 
-    /// <summary>A string, with its increments.</summary>
+    /// <summary>A string, with its increments and bit writes.</summary>
     public sealed record Text(ReadOnlyMemory<byte> Bytes) : RedisValue("string");
 
     /// <summary>A hash. Its names are text, see <see cref="RedisText.ToStored"/>.</summary>

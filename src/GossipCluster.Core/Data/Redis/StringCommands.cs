@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.KeyUse;
@@ -18,12 +19,12 @@ internal static class StringCommands
         "Stores the whole new string, as `SET` does. If two nodes change it at the same time, only the later change remains.";
 
     // A short command makes a whole new string: as it is built, as a delta, in the log, and for other nodes.
-    private const int CopiesOfRewrite = 8;
+    public const int CopiesOfRewrite = 8;
 
     public static KeyCommand[] All =>
     [
         new("GET", 2, Read, (key, _) => Of(Get(key))),
-        new("STRLEN", 2, Read, (key, _) => Of(Get(key)?.Length ?? 0)),
+        new("STRLEN", 2, Read, (key, _) => Of(Bitmap.Of(key).Length)),
         new("GETRANGE", 4, Read, (key, args) => GetRange(key, args)),
         new("SUBSTR", 4, Read, (key, args) => GetRange(key, args)),
         new("DIGEST", 2, Read, (key, _) => Search(key) is { } text ? Of(StringCondition.DigestOf(text)) : Nil),
@@ -40,22 +41,33 @@ internal static class StringCommands
             "DELEX", -2, Edit, Delete,
             "With a condition such as `IFEQ`, it decides. Without one, it is like `DEL`.")
         { DecidesWith = words => words.Length > 1 },
-        new("SETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "EX"), args.Next())),
-        new("PSETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.ReadOption(key, args, "PX"), args.Next())),
+        new("SETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.TimeOf(key, args, "EX", args.Next()), args.Next())),
+        new("PSETEX", 4, Write, (key, args) => Replace(key, ExpiryCommands.TimeOf(key, args, "PX", args.Next()), args.Next())),
         new("GETSET", 3, Edit, (key, args) => GetThen(key, () => Replace(key, key.DefaultTimeToLive, args.Next())), Collections.TakenTwice)
             { Grows = true, Takes = true },
         new("GETDEL", 2, Edit, (key, _) => GetThen(key, key.Delete), Collections.TakenTwice) { Takes = true },
         new("GETEX", -2, Edit, GetAndExpire),
-        new("APPEND", 3, Edit, (key, args) => Overwrite(key, Get(key)?.Length ?? 0, args.Next()), Rewrites) { Grows = true },
+        new("APPEND", 3, Edit, (key, args) => Overwrite(key, Bitmap.Of(key).Length, args.Next()), Rewrites) { Grows = true },
         new("SETRANGE", 4, Edit, SetRange, Rewrites) { Grows = true },
         new("INCR", 2, Write, (key, _) => StringPlace.OfKey.Increment(key, 1), NotUnique),
         new("DECR", 2, Write, (key, _) => StringPlace.OfKey.Increment(key, -1), NotUnique),
         new("INCRBY", 3, Write, (key, args) => StringPlace.OfKey.Increment(key, args.NextInteger()), NotUnique),
         new("DECRBY", 3, Write, (key, args) => StringPlace.OfKey.Increment(key, Negate(args.NextInteger())), NotUnique),
-        new("INCRBYFLOAT", 3, Write, (key, args) => StringPlace.OfKey.Increment(key, args.NextReal()), Rounded),
+        new("INCRBYFLOAT", 3, Write, IncrementByReal, Rounded),
     ];
 
-    private static ReadOnlyMemory<byte>? Get(KeyDraft key) => StringPlace.OfKey.Read(key.As(DataType.Register));
+    private static ReadOnlyMemory<byte>? Get(KeyDraft key)
+    {
+        var text = Bitmap.Of(key);
+        return text.Chunks is null ? text.Base : text.Read(key, 0, text.Length);
+    }
+
+    /// <summary>Redis reports a wrong type before a wrong number here, unlike in INCRBY.</summary>
+    private static Sliced<RedisReply> IncrementByReal(KeyDraft key, Arguments args)
+    {
+        key.As(DataType.Register);
+        return StringPlace.OfKey.Increment(key, args.NextReal());
+    }
 
     /// <summary>The string, for a command that reads all of it and has a short reply.</summary>
     private static ReadOnlyMemory<byte>? Search(KeyDraft key)
@@ -90,29 +102,29 @@ internal static class StringCommands
 
     private static Bulk GetRange(KeyDraft key, Arguments args)
     {
-        var text = Get(key) ?? default;
         var (first, last) = (args.NextInteger(), args.NextInteger());
+        var text = Bitmap.Of(key);
 
         // Unlike in lists, an end before the start of the string means its first byte.
         var (from, to) = (Math.Max(0, first < 0 ? first + text.Length : first), Math.Min(text.Length - 1, Math.Max(0, last < 0 ? last + text.Length : last)));
-        return new Bulk(from > to || (last < first && first < 0) ? default : text[(int)from..((int)to + 1)]);
+        return new Bulk(from > to || (last < first && first < 0) ? default : text.Read(key, (int)from, (int)to + 1));
     }
 
     private static async Sliced<RedisReply> Set(KeyDraft key, Arguments args)
     {
-        var (value, returnsOld, hasTime) = (args.Next(), false, false);
-        (bool? mustExist, StringCondition? condition, TimeSpan? timeToLive) = (null, null, key.DefaultTimeToLive);
+        var (value, returnsOld) = (args.Next(), false);
+        (bool? mustExist, StringCondition? condition, ExpiryOption expiry) = (null, null, default);
         while (args.Left > 0)
         {
             if (mustExist != true && args.Take("NX")) mustExist = false;
             else if (mustExist != false && args.Take("XX")) mustExist = true;
             else if (args.Take("GET")) returnsOld = true;
             else if (condition is null && StringCondition.Take(args) is { } given) condition = given;
-            else if (hasTime) throw RedisCommandException.Syntax;
-            else (timeToLive, hasTime) = (args.Take("KEEPTTL") ? null : ExpiryCommands.ReadOption(key, args, args.NextWord()), true);
+            else expiry = expiry.ReadNext(args, ExpiryOption.Keep);
         }
 
         if (mustExist is not null && condition is not null) throw RedisCommandException.Syntax;
+        var timeToLive = expiry.TimeToLiveOf(key, args);
         if (mustExist is not null || condition is not null || returnsOld || timeToLive is null) key.RequireWholeKey();
         var old = returnsOld ? Of(Get(key)) : null;
         if ((mustExist is not null && mustExist != key.Exists) || condition?.HoldsFor(Search(key)) == false) return old ?? Nil;
@@ -140,7 +152,7 @@ internal static class StringCommands
         Of(condition?.HoldsFor(Search(key)) != false && await key.Delete());
 
     /// <summary>Replaces whatever the key contains. Without a time to live, it keeps its own.</summary>
-    private static async Sliced<RedisReply> Replace(KeyDraft key, TimeSpan? timeToLive, ReadOnlyMemory<byte> value)
+    public static async Sliced<RedisReply> Replace(KeyDraft key, TimeSpan? timeToLive, ReadOnlyMemory<byte> value)
     {
         if (timeToLive == TimeToLive.Never && key.View.End is null && key.DefaultTimeToLive == TimeToLive.Never) timeToLive = null;
         if (timeToLive <= TimeSpan.Zero) await key.Delete();
@@ -150,9 +162,10 @@ internal static class StringCommands
 
     private static Sliced<RedisReply> GetAndExpire(KeyDraft key, Arguments args)
     {
-        if (args.Left == 0) return Of(Get(key));
-        var timeToLive = args.Take("PERSIST") ? TimeToLive.Never : ExpiryCommands.ReadOption(key, args, args.NextWord());
-        args.End();
+        var expiry = default(ExpiryOption);
+        while (args.Left > 0) expiry = expiry.ReadNext(args, ExpiryOption.Persist);
+        if (expiry.Name is null || key.As(DataType.Register).Type is null) return Of(Get(key));
+        var timeToLive = expiry.TimeToLiveOf(key, args)!.Value;
 
         // In an atomic bucket, no concurrent write can give the key an end.
         var isNeedless = key.Key.IsAtomic && timeToLive == TimeToLive.Never && key.View.End is null;
@@ -163,18 +176,17 @@ internal static class StringCommands
     {
         var (offset, part) = (args.NextInteger(), args.Next());
         if (offset < 0) throw new RedisCommandException("ERR offset is out of range");
-        return part.IsEmpty ? Of(Get(key)?.Length ?? 0) : Overwrite(key, offset, part);
+        return part.IsEmpty ? Of(Bitmap.Of(key).Length) : Overwrite(key, offset, part);
     }
 
     private static async Sliced<RedisReply> Overwrite(KeyDraft key, long offset, ReadOnlyMemory<byte> part)
     {
-        var (before, bytesMax) = (Get(key) ?? default, OperationLimits.Default.RegisterBytesMax);
+        var (before, bytesMax) = (Bitmap.Of(key), OperationLimits.Default.RegisterBytesMax);
         if (offset > bytesMax - part.Length) throw key.TooLarge($"ERR string exceeds maximum allowed size ({bytesMax} bytes)");
         var length = Math.Max(before.Length, offset + part.Length);
         key.Require(CopiesOfRewrite * length);
-        var after = new byte[length];
+        var after = before.Copy(0, (int)length);
         (key.Work, key.Room) = (key.Work + length, key.Room - (CopiesOfRewrite * length));
-        before.CopyTo(after);
         part.CopyTo(after.AsMemory((int)offset));
         await Replace(key, null, after);
         return Of(after.Length);

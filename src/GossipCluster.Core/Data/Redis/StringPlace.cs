@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
@@ -42,7 +43,7 @@ internal sealed class StringPlace
 
     public async Sliced<RedisReply> Increment(KeyDraft key, long by)
     {
-        var before = Read(ViewOf(key)) is { } text ? RedisText.IntegerOf(text.Span) : 0;
+        var before = ReadNumber(key) is { } text ? RedisText.IntegerOf(text.Span) : 0;
         if (before is null) throw new RedisCommandException(this == OfKey ? Arguments.NotInteger : "ERR hash value is not an integer");
         if (!Operation.Increment.TryAdd(before.Value, by, out var after)) throw new RedisCommandException("ERR increment or decrement would overflow");
         await Apply(key, _fields[1], new Operation.Increment(by));
@@ -51,7 +52,7 @@ internal sealed class StringPlace
 
     public async Sliced<RedisReply> Increment(KeyDraft key, double by)
     {
-        var before = Read(ViewOf(key)) is { } text ? RedisText.RealOf(text.Span) : 0;
+        var before = ReadNumber(key) is { } text ? RedisText.RealOf(text.Span) : 0;
         if (before is null) throw new RedisCommandException(this == OfKey ? Arguments.NotFloat : "ERR hash value is not a float");
         if (this != OfKey && !double.IsFinite(by)) throw new RedisCommandException("ERR value is NaN or Infinity");
         if (!double.IsFinite(before.Value + by)) throw new RedisCommandException("ERR increment would produce NaN or Infinity");
@@ -60,11 +61,29 @@ internal sealed class StringPlace
         return RedisReply.Of(Read(key.View));
     }
 
-    private KeyView ViewOf(KeyDraft key) => key.As(this == OfKey ? DataType.Register : DataType.Map);
+    /// <summary>An increment applies to the base of a bitmap, so the written bits first become a part of that.</summary>
+    private static async Sliced ApplyToBitmap(KeyDraft key, Operation.UpdateMap increment)
+    {
+        key.RequireWholeKey();
+        var bitmap = Bitmap.Of(key);
+        if (bitmap.Chunks is null) increment = increment with { Remove = [BitmapLayout.Field] };
+        else await StringCommands.Replace(key, timeToLive: null, bitmap.Copy(0, bitmap.Length));
+        await key.Apply(increment);
+    }
+
+    /// <summary>The text to increment. Of a long bitmap, it is only enough to show that this is no number.</summary>
+    private ReadOnlyMemory<byte>? ReadNumber(KeyDraft key)
+    {
+        if (this != OfKey) return Read(key.As(DataType.Map));
+        var bitmap = Bitmap.Of(key);
+        if (bitmap.Chunks is null) return bitmap.Base;
+        return bitmap.Copy(0, Math.Min(bitmap.Length, RedisText.NumberBytesMax + 1));
+    }
 
     private Sliced Apply(KeyDraft key, FieldName field, Operation operation)
     {
         var update = new Operation.UpdateMap([new FieldUpdate(field, operation)], []);
-        return this == OfKey ? key.Apply(update) : key.Update(update);
+        if (this != OfKey) return key.Update(update);
+        return key.View.HasBits ? ApplyToBitmap(key, update) : key.Apply(update);
     }
 }
