@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Cli.Tests.Backup;
 
 /// <summary>Everything that clients can read from a cluster, over HTTP and Redis, without contexts.</summary>
-internal sealed class ClientView
+internal sealed partial class ClientView
 {
     private const string RedisReads = "TYPE ?; GET ?; HGETALL ?; LRANGE ? 0 -1; SMEMBERS ?; ZRANGE ? 0 -1 WITHSCORES; PFCOUNT ?";
 
@@ -35,6 +36,10 @@ internal sealed class ClientView
             || (own.Expires - theirs.Expires)?.Duration() > ExpiryTolerance
         select Printable.Line($"{name}: {Short(own.Value)} until {own.Expires}, but {Short(theirs.Value)} until {theirs.Expires}");
 
+    // Two clusters that get the same bit writes draw different generations.
+    [GeneratedRegex("""(?<="head_register":")[0-9a-f]{16}|[0-9a-f]{16}(?=\.\d{4}_register")""", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Generation { get; }
+
     private static string Short(string? value) => value?[..Math.Min(value.Length, 600)] ?? "nothing";
 
     private async Task ReadTypeAsync(ClusterNode node, string type, CancellationToken cancel)
@@ -58,7 +63,7 @@ internal sealed class ClientView
     {
         using var response = await node.Client.SendAsync(HttpMethod.Get, path, cancel: cancel);
         _seen[path] = (
-            await response.Content.ReadAsStringAsync(cancel),
+            Generation.Replace(await response.Content.ReadAsStringAsync(cancel), string.Empty),
             response.Headers.TryGetValues("GossipCluster-TTL", out var seconds) ? EndOf(seconds.Single()) : null);
     }
 
@@ -66,7 +71,8 @@ internal sealed class ClientView
     private static async Task<string> ReadInBatchAsync(ClusterNode node, string type, string bucket, string key, CancellationToken cancel)
     {
         var body = JsonSerializer.Serialize(new { operations = new[] { new { type, bucket, key, read = true } } });
-        return (await node.Client.JsonAsync(HttpMethod.Post, "/batch?include_context=false", body, cancel)).GetRawText();
+        var answer = await node.Client.JsonAsync(HttpMethod.Post, "/batch?include_context=false", body, cancel);
+        return Generation.Replace(answer.GetRawText(), string.Empty);
     }
 
     private async Task ReadRedisAsync(ClusterNode node)

@@ -147,6 +147,7 @@ internal sealed class RandomWrites(ClusterNode node, int seed, CancellationToken
         var any = Pick("", "h", "l", "s", "z", "p") + key;
         return Pick(
             $"SET {any} {word}", $"APPEND {key} {word}", $"INCRBY {key} {Pick(Amounts)}", $"INCRBYFLOAT {key} {amount}",
+            $"SETBIT {key} {Pick(0, 6, 9000)} {Pick(0, 1)}", $"BITFIELD {key} INCRBY u16 4090 999",
             $"HSET h{key} {word} {other}", $"HINCRBY h{key} {word} 3", $"HINCRBYFLOAT h{key} {word} {amount}", $"HDEL h{key} {word}",
             $"RPUSH l{key} {word} {other}", $"LPUSH l{key} {word}", $"LPOP l{key}", $"SADD s{key} {word} {other}", $"SREM s{key} {word}",
             $"ZADD z{key} {Pick(Scores)} {word}", $"ZINCRBY z{key} {amount} n{word}", $"ZREM z{key} {word}", $"PFADD p{key} {word}",

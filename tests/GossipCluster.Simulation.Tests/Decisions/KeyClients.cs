@@ -1,9 +1,9 @@
 namespace GossipCluster.Simulation.Tests.Decisions;
 
 /// <summary>Clients of two keys, each with its own <see cref="Workload"/>.</summary>
-internal sealed class KeyClients(Random random) : IDecidingClients
+internal sealed class KeyClients(Random random, Workload[]? workloads = null) : IDecidingClients
 {
-    private readonly Workload[] _workloads = [.. random.GetItems(Workload.All, 2).Distinct()];
+    private readonly Workload[] _workloads = workloads ?? [.. random.GetItems(Workload.All, 2).Distinct()];
     private readonly List<Call> _calls = [];
 
     public TimeSpan SkewMax => _workloads.Contains(Workload.Lease) ? Workload.SkewMax * .99 : TimeSpan.FromHours(1);

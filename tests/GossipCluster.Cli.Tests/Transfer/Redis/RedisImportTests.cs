@@ -28,6 +28,18 @@ public sealed class RedisImportTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
+    public async Task A_bitmap_arrives_and_a_second_run_undoes_later_writes_of_its_bits()
+    {
+        await Source.FillAsync("SETBIT b 7 1; SETBIT b 3000000 1");
+        await ImportAllAsync(1);
+        Assert.Equal(":1; :0", await Ours.RunAsync("SETBIT b 7 0; SETBIT b 4000000 1"));
+
+        await ImportAllAsync(1);
+
+        await AssertSameAsync("SETBIT b 8 1; BITCOUNT b; GET b");
+    }
+
+    [Fact]
     public async Task Database_0_arrives_in_the_atomic_database_16_with_its_streams()
     {
         await Source.FillAsync(
