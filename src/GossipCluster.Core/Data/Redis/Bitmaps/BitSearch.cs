@@ -75,7 +75,7 @@ internal static class BitSearch
         return args.Take("BIT") ? 1 : throw RedisCommandException.Syntax;
     }
 
-    /// <summary>The first byte, the stored ones after it, and the last. Bits beyond the range come from <paramref name="outside"/>.</summary>
+    /// <summary>The two outer bytes, and the stored ones between. Bits beyond the range are as in <paramref name="outside"/>.</summary>
     private static IEnumerable<Piece> PiecesOf(Bitmap bitmap, BitRange range, byte outside)
     {
         if (range.IsEmpty) yield break;
