@@ -17,6 +17,8 @@ public sealed class EventOracleTests(RedisNode node) : IAsyncDisposable
         "RPUSH key text", "BRPOP key 0.001", "PFADD hll text", "PFADD hll", "PFMERGE hll hll", "UNLINK hll", "FLUSHDB",
         "GEOADD key int int text", "GEOADD key XX CH 1 1 text", "GEOSEARCHSTORE key key FROMLONLAT 1 1 BYRADIUS 200 km",
         "GEOADD key 1 1 a", "GEORADIUS key 1 1 200 km STORE key", "GEORADIUSBYMEMBER key a 200 km STORE key",
+        "SETBIT key int 1", "SETBIT key 99 0", "BITFIELD key SET u8 0 int", "BITFIELD key GET u8 0", "BITFIELD key INCRBY i8 8 int",
+        "BITOP OR key key key", "BITOP NOT key key", "APPEND key text",
     ];
 
     private static readonly string[] MoreAtomic =
@@ -48,7 +50,7 @@ public sealed class EventOracleTests(RedisNode node) : IAsyncDisposable
         using var ours = await EventListener.ConnectAsync(node.Port, setUp: $"HELLO {protocol}");
         var isAtomic = database == Twins.Atomic;
         List<string> history = [];
-        foreach (var commands in Generate(new Random(classes.Length + protocol), isAtomic, rounds: classes == "KEAn" && LongTests.AreOn ? 120 : 15))
+        foreach (var commands in Generate(new Random(classes.Length + protocol), isAtomic, rounds: classes == "KEAn" && LongTests.AreOn ? 100 : 15))
         {
             history.Add($"{commands} -> {await twins.RunAsync(commands)}");
             await twins.RunAsync("SET end 1");
@@ -89,7 +91,7 @@ public sealed class EventOracleTests(RedisNode node) : IAsyncDisposable
         string Wrap(string command)
         {
             var words = command.Split(' ');
-            var hasOneKey = KeyCommand.All.ContainsKey(words[0]) && words[0] != "DEL";
+            var hasOneKey = KeyCommand.All.ContainsKey(words[0]) && !PlannedCommand.All.Any(planned => planned.Name == words[0]);
             return random.Next(isAtomic || hasOneKey ? 4 : 1) switch
             {
                 2 => $"MULTI; {command}; {command}; EXEC",

@@ -62,7 +62,8 @@ public sealed class NotificationClusterSpec : ClusterTest
             Extra = [.. Plan.Extra, "--redis-atomic", $"127.0.0.1:{ports.First}"],
             Environment = new Dictionary<string, string> { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create() },
         };
-        var node = (await StartCompleteAsync(1, plan))[0];
+        var cluster = await StartCompleteAsync(1, plan);
+        var node = cluster[0];
         var owner = await AuthAsync("owner", "write:redis");
         var shop = await AuthAsync("shop", "write:redis/0", "write:redis/channels");
         var reader = await AuthAsync("reader", "read:redis/1", "read:redis/16", "read:redis/channels");
@@ -72,6 +73,7 @@ public sealed class NotificationClusterSpec : ClusterTest
 
         await node.KillAsync();
         await node.RestartAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
         await Eventually.EqualAsync("+OK; +OK; :0", _ => RunAsync(node, $"{owner}; SELECT 16; DEL none"), Patience, Cancel);
         using var plain = await EventListener.ConnectAsync(node.RedisPort, setUp: reader);
         using var atomic = await EventListener.ConnectAsync(ports.First, setUp: reader);

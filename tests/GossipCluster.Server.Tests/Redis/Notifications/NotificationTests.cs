@@ -86,6 +86,18 @@ public sealed class NotificationTests(RedisNode node) : IAsyncLifetime
         Assert.Equal("set \u00ff, set \u00ff, del \u00ff, set ", await EventsAsync());
     }
 
+    [Fact]
+    public async Task A_write_over_HTTP_has_no_event()
+    {
+        await _client.RunAsync("SET k 1");
+        using var http = new HttpClient();
+        using var deleted = await http.DeleteAsync(
+            new Uri(node.Node.Url, "types/redis/buckets/0/keys/k"), TestContext.Current.CancellationToken);
+
+        Assert.Equal(":0", await _client.RunAsync("EXISTS k"));
+        Assert.Equal("set k", await EventsAsync());
+    }
+
     [Theory]
     [InlineData("EQ", "Invalid event class character")]
     [InlineData("Em", "Leave out the class 'm'")]

@@ -33,6 +33,7 @@ internal static class EventRules
         "SET" when run.HasWritten => run.HasTimeFrom(2) ? ["set", "expire"] : ["set"],
         "SETEX" or "PSETEX" => ["set", "expire"],
         "SETNX" or "GETSET" when run.HasWritten => ["set"],
+        "SETBIT" or "BITFIELD" when run.HasWritten => ["setbit"],
         "SETRANGE" when run.HasWritten => ["setrange"],
         "INCR" or "DECR" or "INCRBY" or "DECRBY" => ["incrby"],
         "GETEX" when run.HasWritten && run.HasTimeFrom(1) => ["expire"],
