@@ -33,6 +33,7 @@ public sealed class ConsumerGroupTests
         var read = new BucketCall(s.World, Read) { Name = "read" }.SendTo(s.C);
         s.Wait(.1);
         s.A.Crash("is killed");
+        s.Wait(.1);
 
         Assert.Equal([entry], read.Await().Seen);
     }

@@ -16,6 +16,7 @@ internal sealed class GroupClients(Random random) : IDecidingClients
     private static readonly Verb[] Verbs = [Verb.Add, Verb.Add, Verb.Read, Verb.Read, Verb.Ack, Verb.Ack, Verb.History, Verb.Claim];
 
     private readonly List<Request> _requests = [];
+    private readonly List<BucketCall> _creations = [];
 
     private enum Verb { Add, Read, History, Claim, Ack }
 
@@ -28,14 +29,19 @@ internal sealed class GroupClients(Random random) : IDecidingClients
 
     public void Send(Simulation world, string value)
     {
+        var hasGroup = _creations.Exists(call => call.Seen is [_, "1"]);
         foreach (var (number, verb) in random.GetItems(Verbs, 2).Index())
         {
-            if (PickNode(world) is { KnowsTypes: true } node) Send(world, node, $"{value}.{number}", verb, Pick(Consumers));
+            if (PickNode(world) is not { KnowsTypes: true } node) continue;
+
+            if (hasGroup) Send(world, node, $"{value}.{number}", verb, Pick(Consumers));
+            else _creations.Add(CreateGroup(world, node));
         }
     }
 
     public void CheckHistory(Simulation world)
     {
+        Decide(world, node => CreateGroup(world, node));
         foreach (var consumer in Consumers) Decide(world, node => Send(world, node, $"last{_requests.Count}", Verb.History, consumer));
         var log = Decide(world, node => new BucketCall(world, "LRANGE log 0 -1").SendTo(node)).Seen[0].Split(' ');
         var answered = _requests.FindAll(request => request.Call.IsAnswered);
@@ -64,6 +70,10 @@ internal sealed class GroupClients(Random random) : IDecidingClients
             world.Checks.That(promise, holds, $"{DecidingRun.Noticed}: {otherwise}");
     }
 
+    /// <summary>It fails if the group exists, and on full nodes.</summary>
+    private static BucketCall CreateGroup(Simulation world, SimNode node) =>
+        new BucketCall(world, "XGROUP CREATE s g 0 MKSTREAM; EXISTS s") { Name = "create", MayFail = true }.SendTo(node);
+
     private BucketCall Send(Simulation world, SimNode node, string name, Verb verb, string consumer)
     {
         var id = Pick([.. _requests.Where(request => request.Verb != Verb.Add).SelectMany(read => read.Ids).Prepend("1-0").TakeLast(4)]);
@@ -75,7 +85,7 @@ internal sealed class GroupClients(Random random) : IDecidingClients
             Verb.Claim => $"XCLAIM s g {consumer} 0 {id}",
             _ => $"XACK s g {id}",
         };
-        var call = new BucketCall(world, $"XGROUP CREATE s g 0 MKSTREAM; RPUSH log {name}; {command}") { Name = name, MayFail = true };
+        var call = new BucketCall(world, $"RPUSH log {name}; {command}") { Name = name };
         _requests.Add(new Request(verb, consumer, id, call));
         return call.SendTo(node);
     }

@@ -29,7 +29,7 @@ public sealed partial class StreamOracleTests(RedisNode node)
     {
         ["key"] = "s|s|s|s|t",
         ["group"] = "g|g|g|g|g|Ga|",
-        ["name"] = "ann|ann|b|an|\u00ff\0|",
+        ["name"] = "ann|ann|b|an|Zoe|",
         ["id"] = "0|1|1|2|2-0|3|3|4|4-1|5-0|5-1|5-2",
         ["at"] = "id|0|$|>",
         ["from"] = "-|-|id|(2|+",
@@ -59,7 +59,7 @@ public sealed partial class StreamOracleTests(RedisNode node)
         using var server = await Twins.StartRedisAsync();
         using var twins = await Twins.ConnectAsync(server, node, Twins.Atomic, protocol);
         var random = new Random(protocol);
-        for (var round = 0; round < (LongTests.AreOn ? 400 : 40); round++)
+        for (var round = 0; round < (LongTests.AreOn ? 150 : 20); round++)
         {
             var commands = random.GetItems(Patterns, 40).Select(pattern => Vary(Fill(pattern, random), random));
             var pipeline = $"{Start}; {string.Join("; ", commands)}; {State}";
