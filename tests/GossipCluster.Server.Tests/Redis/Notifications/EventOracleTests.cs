@@ -49,8 +49,9 @@ public sealed class EventOracleTests(RedisNode node) : IAsyncDisposable
         using var ofRedis = await EventListener.ConnectAsync(server.Port, setUp: $"HELLO {protocol}");
         using var ours = await EventListener.ConnectAsync(node.Port, setUp: $"HELLO {protocol}");
         var isAtomic = database == Twins.Atomic;
+        var rounds = classes == "KEAn" && LongTests.AreOn ? 100 : 15;
         List<string> history = [];
-        foreach (var commands in Generate(new Random(classes.Length + protocol), isAtomic, rounds: classes == "KEAn" && LongTests.AreOn ? 100 : 15))
+        foreach (var commands in Generate(new Random(classes.Length + protocol), isAtomic, rounds))
         {
             history.Add($"{commands} -> {await twins.RunAsync(commands)}");
             await twins.RunAsync("SET end 1");
