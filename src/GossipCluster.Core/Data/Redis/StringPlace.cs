@@ -52,9 +52,9 @@ internal sealed class StringPlace
 
     public async Sliced<RedisReply> Increment(KeyDraft key, double by)
     {
+        if (this != OfKey && !double.IsFinite(by)) throw new RedisCommandException("ERR value is NaN or Infinity");
         var before = ReadNumber(key) is { } text ? RedisText.RealOf(text.Span) : 0;
         if (before is null) throw new RedisCommandException(this == OfKey ? Arguments.NotFloat : "ERR hash value is not a float");
-        if (this != OfKey && !double.IsFinite(by)) throw new RedisCommandException("ERR value is NaN or Infinity");
         if (!double.IsFinite(before.Value + by)) throw new RedisCommandException("ERR increment would produce NaN or Infinity");
         var increment = new Operation.UpdateSortedSet([new ScoredMember(default, by)], []) { IsIncrement = true, IsDecimal = true };
         await Apply(key, _fields[2], increment);
