@@ -21,6 +21,10 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     /// <summary>Null without a watcher.</summary>
     public FeedJournal? Journal { get; private set; }
 
+    /// <summary>Gets the changes of a key that was reported as expired, and still has no value.</summary>
+    /// <remarks>Another replica may have shown a value in between: a new one and its delete can arrive here together.</remarks>
+    public Action<Key>? ExpiredKeyChanged { get; set; }
+
     /// <summary>Counts the full transfers that brought dots. They do not report a key whose changes cancel each other.</summary>
     public int TransferCount { get; private set; }
 
@@ -32,6 +36,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     public void Unwatch()
     {
         (_changed, Journal) = (null, null);
+        ExpiredKeyChanged = null;
         _expired.Clear();
         _aliases.Clear();
     }
@@ -114,6 +119,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         var isKnown = _expired.Contains(key) && !ValueReader.Exists(tree, durable.Table, now());
         if (!isKnown || tree.IsEmpty) _expired.Remove(key);
         if (!isKnown || IsRenamed(key, tree)) Report(key, tree);
+        else ExpiredKeyChanged?.Invoke(Aliases.NameOf(key, tree));
     }
 
     public void NoteDots(LogEntry entry, Batch batch)

@@ -30,7 +30,8 @@ internal sealed class FeedSource
     {
         (_replica, _limits, _startWork) = (replica, limits, startWork);
         _ofPrefix = _byPrefix.GetAlternateLookup<ReadOnlySpan<byte>>();
-        replica.Feed.Watch(Note, limits.JournalEntriesMax);
+        replica.Feed.Watch(key => Note(key, isOnlyForNames: false), limits.JournalEntriesMax);
+        replica.Feed.ExpiredKeyChanged = key => Note(key, isOnlyForNames: true);
     }
 
     /// <summary>The number of streams.</summary>
@@ -121,19 +122,24 @@ internal sealed class FeedSource
         if (stream.IsEncoding && !wasEncoding) _encoding.Add((to, stream));
     }
 
-    private void Note(Key key)
+    private void Note(Key key, bool isOnlyForNames)
     {
-        if (_byKey.Count > 0 && _byKey.TryGetValue(key, out var ofKey)) Tell(ofKey, key);
+        if (_byKey.Count > 0 && _byKey.TryGetValue(key, out var ofKey)) Tell(ofKey, key, isOnlyForNames);
         if (_byPrefix.Count == 0 || key.IsHidden) return;
 
-        if (_ofPrefix.TryGetValue(key.BucketPrefix, out var ofBucket)) Tell(ofBucket, key);
-        if (_ofPrefix.TryGetValue(key.TypePrefix, out var ofType)) Tell(ofType, key);
+        if (_ofPrefix.TryGetValue(key.BucketPrefix, out var ofBucket)) Tell(ofBucket, key, isOnlyForNames);
+        if (_ofPrefix.TryGetValue(key.TypePrefix, out var ofType)) Tell(ofType, key, isOnlyForNames);
     }
 
-    private void Tell(List<FeedStream> streams, Key key)
+    private void Tell(List<FeedStream> streams, Key key, bool isOnlyForNames)
     {
-        foreach (var stream in streams) stream.Note(key);
-        IsBusy = true;
+        foreach (var stream in streams)
+        {
+            if (isOnlyForNames && !stream.HasOnlyNames) continue;
+
+            stream.Note(key);
+            IsBusy = true;
+        }
     }
 
     private List<FeedStream>? ListOf(FeedStream stream, bool create)

@@ -246,6 +246,36 @@ public sealed class FeedSourceTests
         Assert.False(_replica.Feed.IsWatched);
     }
 
+    [Fact]
+    public void After_an_overflow_a_stream_of_names_sends_a_reset_without_keys()
+    {
+        _source = new FeedSource(_replica, new FeedLimits { PendingKeysMax = 3 }, AtOnce);
+        Ask(FeedRequestKind.Names);
+        Told(out _);
+
+        for (var i = 0; i < 10; i++) Increment($"k{i}");
+
+        Assert.Empty(Told(out var position, out var isReset));
+        Assert.True(isReset);
+        Assert.Equal(_replica.Clock, position);
+    }
+
+    [Theory]
+    [InlineData(FeedRequestKind.Live, 0)]
+    [InlineData(FeedRequestKind.Names, 1)]
+    public void Only_a_stream_of_names_reports_an_expired_key_that_is_written_and_deleted_in_one_batch(FeedRequestKind kind, int count)
+    {
+        Increment("k");
+        Ask(kind);
+        _replica.Feed.NoteExpired(KeyOf("k"));
+        Told(out _);
+
+        _replica.Stage(DataType.Counter, KeyOf("k"), new Operation.Increment(1), new WriteContext(DateTimeOffset.UnixEpoch));
+        Delete("k");
+
+        Assert.Equal(count, Told(out _).Count);
+    }
+
     private static Key KeyOf(string name, string bucket = "b") => Key.Of("counters", bucket, name);
 
     private void Increment(string name, string bucket = "b") => _replica.Write(DataType.Counter, KeyOf(name, bucket), new Operation.Increment(1));

@@ -27,16 +27,17 @@ public sealed class TrackingOracleTests(RedisNode node)
         "ZUNION 2 z@ z@", "MULTI; GET s@; HLEN h@; EXEC", "EVAL_RO return(redis.call('GET',KEYS[1])) 1 s@", "LLEN s@", "DBSIZE", "KEYS s0",
         "EVAL return(redis.call('GET',KEYS[1])) 1 s@", "WATCH s@; UNWATCH", "CLIENT CACHING yes; GET s@; HLEN h@",
         "CLIENT CACHING no; GET s@; HLEN h@", "CLIENT CACHING yes; MULTI; GET s@; LLEN l@; EXEC",
+        "GETBIT s@ 3", "BITCOUNT s@", "LCS s@ s@ LEN", "GEODIST g@ a b", "GEORADIUS_RO g@ 50 50 1 km",
     ];
 
     private static readonly string[] Writes =
     [
         "SET s@ #", "SETNX s@ #", "MSET s@ # s@ #", "INCR s@", "DEL s@ h@ t@", "GETDEL s@", "HSET h@ f #", "HDEL h@ f", "RPUSH l@ #",
         "LPOP l@", "SADD t@ #", "ZADD z@ # m#", "EXPIRE s@ 1#000", "MULTI; GET s@; SET s@ #; EXEC", "GET s@; INCR s@",
-        "SADD t1 #; SUNIONSTORE t0 t1",
+        "SADD t1 #; SUNIONSTORE t0 t1", "GEOADD g@ 1 2 m#",
     ];
 
-    private static readonly string[] AtomicReads = [.. Reads, "XLEN x@", "XREAD COUNT 1 STREAMS x@ x@ 0 0", "SORT_RO l@"];
+    private static readonly string[] AtomicReads = [.. Reads, "XLEN x@", "XREAD COUNT 1 STREAMS x@ x@ 0 0", "SORT_RO l@", "XPENDING x@ none"];
 
     private static readonly string[] AtomicWrites =
         [.. Writes, "RENAME s0 s1", "LMOVE l@ l@ LEFT RIGHT", "XADD x@ #-1 f v", "EVAL return(redis.call('INCR','s@')) 0"];
