@@ -12,6 +12,9 @@ public sealed class TrackingRedisClient(RedisClient connection) : IDisposable
     /// <summary>The names that have arrived so far. The caller may remove them.</summary>
     public ISet<string> Invalidated { get; } = new SortedSet<string>(StringComparer.Ordinal);
 
+    /// <summary>Selects names that are left out of the result of <see cref="TakeAsync"/>.</summary>
+    public Func<string, bool> Ignores { get; set; } = _ => false;
+
     /// <summary>Connects to a port on loopback, and sends some commands, none of which may fail.</summary>
     public static async Task<TrackingRedisClient> ConnectAsync(int port, string commands)
     {
@@ -51,7 +54,7 @@ public sealed class TrackingRedisClient(RedisClient connection) : IDisposable
 
         // Unlike PING, this does not end the effect of CLIENT CACHING.
         await RunAsync("CLIENT GETREDIR");
-        var all = string.Join(' ', Invalidated);
+        var all = string.Join(' ', Invalidated.Where(name => !Ignores(name)));
         Invalidated.Clear();
         return all;
     }

@@ -22,7 +22,7 @@ public sealed class TrackingTests
 
     [Theory]
     [InlineData(nameof(TrackingRules.ChecksLag), 1)]
-    [InlineData(nameof(TrackingRules.ChecksOvertaking), 0)]
+    [InlineData(nameof(TrackingRules.ChecksOvertaking), 1)]
     [InlineData(nameof(TrackingRules.InvalidatesAtGaps), 5)]
     [InlineData(nameof(TrackingRules.TimesExpiry), 4)]
     [InlineData(nameof(TrackingRules.AnnouncesWrites), 1)]
