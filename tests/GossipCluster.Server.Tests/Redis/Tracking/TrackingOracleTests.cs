@@ -34,7 +34,7 @@ public sealed class TrackingOracleTests(RedisNode node)
     private static readonly string[] Writes =
     [
         "SET s@ #", "SETNX s@ #", "MSET s@ # s@ #", "INCR s@", "DEL s@ h@ t@", "GETDEL s@", "HSET h@ f # g 1", "HDEL h@ f", "RPUSH l@ #",
-        "LSET l@ 0 #", "SADD t@ #", "ZADD z@ # m#", "EXPIRE s@ 1#000", "MULTI; GET s@; SET s@ #; EXEC", "GET s@; INCR s@",
+        "LPUSHX l@ #", "SADD t@ #", "ZADD z@ # m#", "EXPIRE s@ 1#000", "MULTI; GET s@; SET s@ #; EXEC", "GET s@; INCR s@",
         "SADD t1~ #; SUNIONSTORE t0~ t1~", "GEOADD g@ 1 2 m#",
     ];
 
@@ -90,6 +90,9 @@ public sealed class TrackingOracleTests(RedisNode node)
 
             // The node may report the two writes of a pipeline together or one by one, so the other client sends none.
             var isOwn = isRead || random.Next(2) == 0 || commands.Contains(';', StringComparison.Ordinal);
+
+            // With BCAST, Redis does not count the writes of a script as those of its client.
+            if (mode == "ON BCAST NOLOOP" && commands.Contains("'INCR'", StringComparison.Ordinal)) isOwn = false;
             if (isOwn) Assert.Equal($"{commands}: {await redis.RunAsync(commands)}", $"{commands}: {await ours.RunAsync(commands)}");
             else await writer.CompareAsync(commands);
 
