@@ -155,6 +155,7 @@ internal sealed class ReplyBuffer(ConnectionContext connection, RedisMemory memo
             Count();
             if (_sending.Count > 0) return true;
             _sending.Clear();
+            _hasMessages = false;
             _drained?.SetResult();
             (_isSending, _drained) = (false, null);
             return false;

@@ -71,6 +71,8 @@ internal sealed class FeedSource
         return true;
     }
 
+    public bool HasOnlyNames(NodeName from, ulong call) => _streams.GetValueOrDefault((from, call)) is { HasOnlyNames: true };
+
     /// <summary>A node ends its stream.</summary>
     public void Stop(NodeName from, ulong call) => Remove((from, call));
 

@@ -20,6 +20,12 @@ public sealed class Tracker(long bytesMax)
     // A key with a longer life is invalidated after this time, which no TimeSpan overflows.
     private const long LifeMsMax = 365L * 24 * 3600 * 1000;
 
+    // For all clients together. Each has an equal share.
+    private const int WaitingKeysMax = 500_000;
+
+    // The time for a reply to arrive before its invalidation does on another connection.
+    private static readonly TimeSpan RedirectDelay = TimeSpan.FromMilliseconds(100);
+
     private readonly Dictionary<(bool IsAtomic, int Number), FollowedPartition> _partitions = [];
     private readonly HashSet<TrackingClient> _clients = [];
     private readonly HashSet<TrackingClient> _ready = [];
@@ -123,6 +129,12 @@ public sealed class Tracker(long bytesMax)
         _ready.Add(client);
     }
 
+    /// <summary>To be repeated while a partition has no source. Clients with prefixes may read on other connections.</summary>
+    public void InvalidatePrefixes()
+    {
+        foreach (var client in _clients.Where(client => client.Prefixes.Count > 0)) InvalidateAll(client);
+    }
+
     /// <summary>The clients that have got invalidations since the last call.</summary>
     public TrackingClient[] TakeReady()
     {
@@ -175,7 +187,8 @@ public sealed class Tracker(long bytesMax)
         if (hasPrefixes && !TrackedPrefixes.Covers(client, read.Key)) return;
         if ((read.ChangesLater && !request.IsSilent) || !partition.IsCurrent(read.Key, request.Footprint.Clock, request.Start))
         {
-            Invalidate(client, read.Key, DotSet.Empty);
+            if (client.Redirects && !read.ChangesLater) Keep(client, read.Key, DotSet.Empty, now + RedirectDelay);
+            else Invalidate(client, read.Key, DotSet.Empty);
             return;
         }
 
@@ -241,7 +254,7 @@ public sealed class Tracker(long bytesMax)
 
     private void Invalidate(TrackingClient client, Key key, DotSet dots)
     {
-        client.Invalidate(key, dots);
+        client.Invalidate(key, dots, WaitingKeysMax / _clients.Count);
         _ready.Add(client);
     }
 }

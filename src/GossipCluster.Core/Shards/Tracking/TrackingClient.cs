@@ -16,6 +16,12 @@ public sealed class TrackingClient
     /// <summary>True if it wants no invalidations for its own writes.</summary>
     public bool IgnoresOwnWrites { get; set; }
 
+    /// <summary>True if its invalidations use another connection than its replies, and so can pass them.</summary>
+    public bool Redirects { get; set; }
+
+    /// <summary>True if an invalidation waits that no write of this client can take back.</summary>
+    public bool HasUrgent { get; private set; }
+
     /// <summary>The buckets in which its prefixes apply.</summary>
     public IReadOnlySet<(bool IsAtomic, string Bucket)> Databases { get; set; } = new HashSet<(bool, string)>();
 
@@ -31,18 +37,20 @@ public sealed class TrackingClient
 
     internal bool HasInvalidations => _losesAll || _waiting.Count > 0;
 
-    internal void Invalidate(Key key, DotSet dots)
+    internal void Invalidate(Key key, DotSet dots, int waitingMax)
     {
         if (_losesAll) return;
 
+        HasUrgent |= dots.IsEmpty;
         if (_waiting.TryGetValue(key, out var known)) _waiting[key] = known.IsEmpty || dots.IsEmpty ? DotSet.Empty : known.Union(dots);
-        else if (_waiting.Count < WaitingKeysMax) _waiting.Add(key, dots);
+        else if (_waiting.Count < Math.Min(waitingMax, WaitingKeysMax)) _waiting.Add(key, dots);
         else InvalidateAll();
     }
 
     internal void InvalidateAll()
     {
         _losesAll = true;
+        HasUrgent = true;
         _waiting = [];
     }
 
@@ -60,6 +68,7 @@ public sealed class TrackingClient
     {
         var invalidation = new Invalidation(_losesAll ? null : _waiting.Keys);
         _losesAll = false;
+        HasUrgent = false;
         _waiting = [];
         return invalidation;
     }

@@ -20,6 +20,9 @@ internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas, S
     /// <summary>How many streams of changes this shard's replicas send.</summary>
     public int StreamCount => _sources.Values.Sum(source => source.StreamCount);
 
+    /// <summary>True while the replicas cannot store changes. Readers of names would take their silence for "nothing changes".</summary>
+    public static bool IsStuck(ShardContext shard) => !shard.DiskTakesWrites || shard.Memory.IsExhausted;
+
     public override void AddRoutes(Routes routes)
     {
         routes.On<CoordinationMessage.FeedRequest>((at, request) => Request(at.From, at.Replica, request));
@@ -39,6 +42,12 @@ internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas, S
     /// <summary>A node requests changes, or asks this replica to record which keys change.</summary>
     private void Request(NodeName from, ReplicaAddress address, CoordinationMessage.FeedRequest request)
     {
+        if (request.Kind == FeedRequestKind.Names && IsStuck(shard))
+        {
+            Refuse(from, address, request.Call, RefusalReason.Busy);
+            return;
+        }
+
         var isUnsynced = from != shard.Self && shard.View.IsRingKnown && shard.IsPrimary(address, shard.Self)
             && !replicas[address].Protocol.Role.HasSynced;
         if (!shard.View.IsRingKnown || isUnsynced)
@@ -62,6 +71,7 @@ internal sealed class FeedSources(ShardContext shard, HostedReplicas replicas, S
     private void Acknowledged(NodeName from, ReplicaAddress address, CoordinationMessage.FeedAck ack)
     {
         var source = _sources.GetValueOrDefault(address);
+        if (IsStuck(shard) && source?.HasOnlyNames(from, ack.Call) == true) source.Stop(from, ack.Call);
         if (source is null || !source.Ack(from, ack, shard.Now)) Refuse(from, address, ack.Call, RefusalReason.Busy);
         else if (source.IsBusy) Step(address, source);
     }

@@ -311,7 +311,8 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
     {
         if (!shard.View.HasRing) return null;
         var list = shard.View.Ring.PreferenceList(subscription.Address.Partition);
-        var isPrimary = shard.IsPrimary(subscription.Address, shard.Self);
+        var wantsNames = subscription.Reader.WantsOnlyNames;
+        var isPrimary = shard.IsPrimary(subscription.Address, shard.Self) && !(wantsNames && FeedSources.IsStuck(shard));
         if (isPrimary && replicas[subscription.Address].Protocol.Role.HasSynced) return shard.Self;
         foreach (var node in list.RegionsFor(shard.Self).SelectMany(region => region.Take(subscription.Address.N)))
         {
@@ -319,6 +320,9 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         }
 
         if (isPrimary) return shard.Self;
+
+        // A fallback gets only some of the writes.
+        if (wantsNames) return null;
         foreach (var node in list.Members)
         {
             if (node == shard.Self || CanFollow(node)) return node;

@@ -29,7 +29,12 @@ internal sealed class InvalidationSender(RedisConnection client)
             if (!output.IsResp3 && (options.Redirect == 0 || target.SubscriptionCount == 0)) return output;
 
             foreach (var names in NamesOf(invalidation, options.Broadcasts))
-                output.AddMessage(Many([.. output.IsResp3 ? Push : Message, names], ReplyShape.Push), shared: null);
+            {
+                // Without prefixes, each invalidation follows a read of the client. So it has the limits of a reply.
+                var push = Many([.. output.IsResp3 ? Push : Message, names], ReplyShape.Push);
+                if (options is { Broadcasts: false, Redirect: 0 }) output.Add(push);
+                else output.AddMessage(push, shared: null);
+            }
         }
 
         return output;

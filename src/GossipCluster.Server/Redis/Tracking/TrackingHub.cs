@@ -19,6 +19,7 @@ internal sealed partial class TrackingHub(NodeStore store, ClusterDirectory dire
 
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WithoutSourceInterval = TimeSpan.FromSeconds(1);
     private static readonly BucketType[] Types = [BucketType.Redis, BucketType.RedisAtomic];
 
     private readonly long _startedAt = clock.GetTimestamp();
@@ -26,6 +27,7 @@ internal sealed partial class TrackingHub(NodeStore store, ClusterDirectory dire
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isStopped;
     private long _evicted;
+    private TimeSpan _sourcesCheckedAt;
 
     /// <summary>Guards the tracker.</summary>
     public Lock Gate { get; } = new();
@@ -38,6 +40,8 @@ internal sealed partial class TrackingHub(NodeStore store, ClusterDirectory dire
     public Task Started => _started.Task;
 
     public bool HasFootprints => !directory.View.HasMemberWithout(Capability.NameFeeds);
+
+    private bool HasAllSources => Tracker.LiveCount == Types.Length * directory.View.Ring.PartitionCount;
 
     public static TrackingHub Start(NodeStore store, ClusterDirectory directory, TimeProvider clock, ILogger log)
     {
@@ -134,7 +138,7 @@ internal sealed partial class TrackingHub(NodeStore store, ClusterDirectory dire
         await Task.Yield();
         try
         {
-            await foreach (var notice in feed.ReadAllAsync()) Receive(isAtomic, notice, feed.Partitions.Length);
+            await foreach (var notice in feed.ReadAllAsync()) Receive(isAtomic, notice);
         }
         finally
         {
@@ -142,12 +146,12 @@ internal sealed partial class TrackingHub(NodeStore store, ClusterDirectory dire
         }
     }
 
-    private void Receive(bool isAtomic, in FeedNotice notice, int partitionCount)
+    private void Receive(bool isAtomic, in FeedNotice notice)
     {
         lock (Gate)
         {
             Tracker.Receive(isAtomic, notice);
-            if (!Started.IsCompleted && Tracker.LiveCount == Types.Length * partitionCount) _started.TrySetResult();
+            if (!Started.IsCompleted && HasAllSources) _started.TrySetResult();
         }
 
         // Many partitions change their source at once. The next tick sends one invalidation for all these gaps.
@@ -159,7 +163,16 @@ internal sealed partial class TrackingHub(NodeStore store, ClusterDirectory dire
         await Task.Delay(TickInterval, clock);
         if (Now >= StartPatience) _started.TrySetResult();
 
-        lock (Gate) Tracker.Tick(Now);
+        lock (Gate)
+        {
+            Tracker.Tick(Now);
+            if (Now - _sourcesCheckedAt >= WithoutSourceInterval)
+            {
+                _sourcesCheckedAt = Now;
+                if (!store.Status.IsReady || !HasAllSources) Tracker.InvalidatePrefixes();
+            }
+        }
+
         Deliver(mayTakeLong: true);
         for (; _evicted < Tracker.Evicted; _evicted++) RedisLimits.Count("tracked keys");
     }

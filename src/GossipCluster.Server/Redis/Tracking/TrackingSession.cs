@@ -54,6 +54,7 @@ internal sealed class TrackingSession(RedisConnection client, TrackingHub hub)
             Options = options;
             Sender.IsBroken = false;
             _cache.IgnoresOwnWrites = options.IgnoresOwnWrites;
+            _cache.Redirects = options.Redirect != 0;
             UseCaller();
             hub.Add(_cache, this);
             foreach (var prefix in added) all.Add(_cache, prefix);
@@ -101,6 +102,7 @@ internal sealed class TrackingSession(RedisConnection client, TrackingHub hub)
     /// <summary>All calls of a plan have ended.</summary>
     public void NoteDone(CommandPlan plan)
     {
+        _invalidatesAfterReply |= Array.Exists(plan.Calls, IsUncertain);
         _done.AddRange(plan.Calls.Where(call => call.HasRun).Select(call => call.Tracking!));
         if (_done is not [{ IsStep: true }, ..]) return;
 
@@ -144,12 +146,17 @@ internal sealed class TrackingSession(RedisConnection client, TrackingHub hub)
             if (options.Redirect == 0) output = Sender.Add(invalidation, options);
         }
 
+        // The replies so far go first.
+        if (output is null) client.Output.Flush();
         Sender.Flush(output ?? Sender.Add(invalidation, options));
     }
 
+    private static bool IsUncertain(KeyCall call) =>
+        call is { HasRun: false, Reply: RedisReply.Failure error } && error.Text.StartsWith("UNCERTAIN", StringComparison.Ordinal);
+
     private Invalidation? Take()
     {
-        lock (hub.Gate) return _isHeld ? null : hub.Tracker.Take(_cache);
+        lock (hub.Gate) return _isHeld && !_cache.HasUrgent ? null : hub.Tracker.Take(_cache);
     }
 
     private void Release()

@@ -73,6 +73,20 @@ public sealed class TrackerTests
     }
 
     [Fact]
+    public void With_a_redirect_a_stale_reply_gets_time_to_arrive_first()
+    {
+        _client.Redirects = true;
+        Feed("k", 2, 2);
+
+        Read("k", seen: 1);
+        Assert.Null(Take());
+
+        _tracker.Tick(TimeSpan.FromSeconds(1));
+        Assert.True(_client.HasUrgent);
+        Assert.Equal("k", Take());
+    }
+
+    [Fact]
     public void Nothing_stays_cached_without_a_feed()
     {
         Read("k", seen: 1);

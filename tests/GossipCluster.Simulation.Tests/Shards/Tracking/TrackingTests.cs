@@ -60,6 +60,21 @@ public sealed class TrackingTests
         Assert.Empty(node.Caches[0].Values);
     }
 
+    [Fact]
+    public void A_node_whose_disk_is_full_follows_another_copy()
+    {
+        var story = new Scenario(nodes: 3);
+        var node = Caching(story, story[0], TrackingRules.Standard);
+        story[0].DiskFault = DiskFault.RefusesWrites;
+        story[0].Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+
+        new CachedCall(story.World, "SET k 1").SendTo(story[1]);
+        story.Pass(10);
+
+        Assert.Empty(node.Caches[0].Values);
+        Assert.Equal(1, node.Tracker.LiveCount);
+    }
+
     [Theory]
     [InlineData(true, 0)]
     [InlineData(false, 1)]

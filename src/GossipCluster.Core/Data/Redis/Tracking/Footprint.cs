@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Data.Redis.Tracking;
 /// <summary>A key that a command has read.</summary>
 /// <param name="Command">The place of the command in its request.</param>
 /// <param name="Key">The key, by the name that clients see.</param>
-/// <param name="LifeMs">In how many milliseconds the key expires on the node that has read it; 0 if it does not.</param>
+/// <param name="LifeMs">In how many milliseconds the key or a part of it expires on the node that has read it; 0 for never.</param>
 /// <param name="ChangesLater">True if the same request has changed the key afterwards.</param>
 public readonly record struct ReadKey(int Command, Key Key, long LifeMs, bool ChangesLater);
 
@@ -45,8 +45,13 @@ public sealed record Footprint(
         && command is not ("SCAN" or "KEYS" or "DBSIZE" or "RANDOMKEY" or "EVAL.KEYLESS" or KeyVersion.Read or KeyVersion.Check);
 
     /// <summary>See <see cref="ReadKey.LifeMs"/>.</summary>
-    internal static long LifeOf(ItemTree tree, ReplicaTable table, long now) =>
-        ValueReader.EndOf(tree, table, now) is > 0 and < Lifespan.Never and var end ? Math.Max(1, end - now) : 0;
+    internal static long LifeOf(ItemTree tree, ReplicaTable table, long now)
+    {
+        if (tree.IsEmpty || !tree.CanExpire || KeyNotes.Of(tree, table, now) is not { } notes) return 0;
+
+        var end = Math.Min(ValueReader.EndOf(tree, notes), notes.Covers?.NextEnd ?? Lifespan.Never);
+        return end is > 0 and < Lifespan.Never ? Math.Max(1, end - now) : 0;
+    }
 
     internal static DotSet DotsOf(Delta delta, ReplicaTable table) => DotSet.Of(table[delta.WriterSlot], delta.First, delta.Last);
 }
