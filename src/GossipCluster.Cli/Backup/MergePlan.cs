@@ -13,6 +13,8 @@ namespace GossipCluster.Cli.Backup;
 /// </remarks>
 internal sealed class MergePlan
 {
+    private const string BitsField = "bits_map";
+
     private readonly bool _isRedis;
     private readonly List<string> _kept = [];
 
@@ -51,7 +53,8 @@ internal sealed class MergePlan
 
     /// <summary>Its old chunks would mix with the newer ones.</summary>
     private bool IsBitmap(JsonElement value) =>
-        _isRedis && value.ValueKind == JsonValueKind.Object && value.TryGetProperty("bits_map", out _);
+        _isRedis && value.ValueKind == JsonValueKind.Object && value.TryGetProperty(BitsField, out var bits)
+        && bits.TryGetProperty("head_register", out _);
 
     /// <summary>Even an empty write would give the key its old expiry.</summary>
     private bool KeepsAll(JsonNode part) => _kept.Count > 0 && part is JsonObject { Count: 0 };
@@ -97,8 +100,11 @@ internal sealed class MergePlan
     /// </summary>
     private static HashSet<string> ChangedRedisValues(JsonElement map, JsonElement now, bool isTop)
     {
-        var old = map.EnumerateObject().ToLookup(field => ValueOf(field.Name, isTop), StringComparer.Ordinal);
-        var changed = now.EnumerateObject().GroupBy(field => ValueOf(field.Name, isTop), StringComparer.Ordinal)
+        // Here, chunks have no head: they are left from a deleted bitmap, and belong to no value.
+        static IEnumerable<JsonProperty> Visible(JsonElement fields) => fields.EnumerateObject().Where(field => field.Name != BitsField);
+
+        var old = Visible(map).ToLookup(field => ValueOf(field.Name, isTop), StringComparer.Ordinal);
+        var changed = Visible(now).GroupBy(field => ValueOf(field.Name, isTop), StringComparer.Ordinal)
             .Where(fields => old.Contains(fields.Key) && !CanMerge([.. old[fields.Key]], [.. fields]));
         return new HashSet<string>(changed.Select(fields => fields.Key), StringComparer.Ordinal);
     }

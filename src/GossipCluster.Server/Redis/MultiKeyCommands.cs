@@ -19,9 +19,34 @@ internal static class MultiKeyCommands
     private static RedisCommand Of(PlannedCommand command) => new(command.Name, command.Arity, command.Difference)
     {
         Keys = command.Keys,
-        Plan = args => command.Plan(args) is { Then: null } plan ? CommandPlan.Of(plan) : throw Transaction.Refusal(command.Name),
-        Run = command.Stores || command.RunsAlone ? (client, args) => StoreAsync(client, command.Name, command.Plan(args)) : null,
+        Plan = args => command.Plan(args) is { Then: null, WorkOf: null } plan
+            ? CommandPlan.Of(plan)
+            : throw Transaction.Refusal(command.Name),
+        Run = command.Stores ? (client, args) => StoreAsync(client, command.Name, command.Plan(args))
+            : command.RunsAlone ? (client, args) => ComputeAsync(client, command.Plan(args))
+            : null,
     };
+
+    private static async ValueTask<RedisReply?> ComputeAsync(RedisConnection client, KeyPlan plan)
+    {
+        KeyCall[] calls = [.. plan.Steps.Select(step => new KeyCall(step))];
+        return await client.RunAsync(new CommandPlan(calls, _ => Compute(client.Server.Memory, plan, calls)));
+    }
+
+    private static RedisReply Compute(RedisMemory memory, KeyPlan plan, KeyCall[] calls)
+    {
+        var replies = Array.ConvertAll(calls, call => call.Reply);
+        var held = 0L;
+        if (!memory.TryHold(ref held, plan.WorkOf!(replies))) return memory.Refusal().Reply;
+        try
+        {
+            return plan.Combine(replies);
+        }
+        finally
+        {
+            memory.TryHold(ref held, 0);
+        }
+    }
 
     private static async ValueTask<RedisReply?> StoreAsync(RedisConnection client, string command, KeyPlan read)
     {

@@ -10,7 +10,7 @@ internal sealed class Transaction(RedisConnection client)
         "Atomic across keys only in an atomic database. "
         + "Commands without keys, such as `PUBLISH` and `CLIENT`, run after all commands with keys. "
         + "`AUTH`, `FLUSHALL`, `HELLO`, `SCRIPT`, `SELECT` and subscriptions are refused inside it. "
-        + "The databases 0 to 15 also refuse the commands on all keys there (`DBSIZE`, `FLUSHDB`, `KEYS`, `RANDOMKEY`, `SCAN`), "
+        + "The databases 0 to 15 also refuse the commands on all keys there (`DBSIZE`, `FLUSHDB`, `KEYS`, `RANDOMKEY`, `SCAN`), `LCS`, "
         + "and those that store a result in another key (`BITOP`, `GEOSEARCHSTORE`, `PFMERGE`, `SDIFFSTORE`, `SINTERSTORE`, "
         + "`SUNIONSTORE`, `ZDIFFSTORE`, `ZINTERSTORE`, `ZUNIONSTORE`; `GEORADIUS` and `GEORADIUSBYMEMBER` with `STORE` or `STOREDIST`).";
 

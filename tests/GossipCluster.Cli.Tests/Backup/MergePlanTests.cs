@@ -23,7 +23,9 @@ public sealed class MergePlanTests
     [InlineData("""{"value_register":"a"}""", """{"value_register":"b"}""", """{"value_register":"a"}""", "")]
     [InlineData("""{"value_counter":2}""", """{"value_register":"b"}""", null, "the value")]
     [InlineData("""{"value_register":"5"}""", """{"value_register":"5","value_counter":1}""", null, "the value")]
-    [InlineData("""{"bits_map":{"g.0000_register":"a"}}""", """{"bits_map":{"g.0001_register":"b"}}""", null, "the bitmap")]
+    [InlineData("""{"bits_map":{"head_register":"g"}}""", """{"bits_map":{"g.0001_register":"b"}}""", null, "the bitmap")]
+    [InlineData("""{"value_register":"a"}""", """{"bits_map":{"head_register":"g"}}""", null, "the bitmap")]
+    [InlineData("""{"value_register":"a"}""", """{"bits_map":{"g.0001_register":"b"}}""", """{"value_register":"a"}""", "")]
     [InlineData("""{"value_set":["a"]}""", """{"value_list":["a"]}""", null, "the value")]
     [InlineData("""{"stream_register":"1-0"}""", """{"stream_register":"2-0"}""", null, "the stream")]
     [InlineData(

@@ -58,7 +58,7 @@ public sealed class StringOracleTests(RedisNode node)
 
             var words = Expand("onekey", random).Split(' ');
             await twins.CompareAsync($"EVAL return(redis.pcall(unpack(ARGV))) 1 {words[1]} {string.Join(' ', words)}");
-            await twins.CompareAsync($"MULTI; {Expand("onekey", random)}; {Expand("onekey", random)}; LCS k1 k2 LEN; EXEC; MGET k1 k2 k3");
+            await twins.CompareAsync($"MULTI; {Expand("onekey", random)}; {Expand("onekey", random)}; BITCOUNT k1; EXEC; MGET k1 k2 k3");
         }
     }
 
@@ -79,6 +79,30 @@ public sealed class StringOracleTests(RedisNode node)
     }
 
     [Fact]
+    public async Task A_bitmap_that_accumulates_others_keeps_the_bits_that_are_set_meanwhile()
+    {
+        using var one = await node.EmptyAsync();
+        using var other = await RedisClient.ConnectAsync(node.Port);
+        await one.RunAsync("SETBIT today 100 1");
+
+        var merging = one.RunAsync(string.Join("; ", Enumerable.Repeat("BITOP OR total total today", 50)));
+        for (var bit = 0; bit < 50; bit++) await other.RunAsync($"SETBIT total {bit} 1");
+        await merging;
+
+        Assert.Equal(":51", await one.RunAsync("BITCOUNT total"));
+    }
+
+    [Fact]
+    public async Task A_renamed_bitmap_stays_sparse()
+    {
+        using var client = await node.EmptyAtomicAsync();
+
+        var replies = await client.RunAsync("SETBIT a 33554431 1; RENAME a b; BITCOUNT b; MEMORY USAGE b");
+
+        Assert.Matches(@"^:0; \+OK; :1; :\d{3,4}$", replies);
+    }
+
+    [Fact]
     public async Task The_work_of_LCS_counts_towards_the_limit_of_a_script()
     {
         using var client = await node.EmptyAtomicAsync();
@@ -93,7 +117,7 @@ public sealed class StringOracleTests(RedisNode node)
     [InlineData("SETBIT 1 1", true)]
     [InlineData("BITFIELD GET u8 0 incrby u8 0 1", true)]
     [InlineData("BITFIELD set u8 0 1", true)]
-    [InlineData("BIT.STORE a", true)]
+    [InlineData("BIT.STORE OR 0 a", true)]
     [InlineData("BITFIELD GET u8 0", false)]
     [InlineData("GETBIT 1", false)]
     public void Only_writes_of_bits_decide(string command, bool decides)

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
@@ -43,7 +44,10 @@ internal static class CopyCommands
     private static async Sliced Move(BucketDraft bucket, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to)
     {
         var source = bucket.KeyOf(from);
-        if (bucket.BytesOf(source) < bucket.Drafts.Options.AliasBytesMin)
+
+        // A copy of a sparse bitmap would store all its zeros.
+        var hasChunks = bucket.Drafts.TreeOf(bucket.Drafts.HomeOf(source)).Below(Chunks.Path).MoveNext();
+        if (!hasChunks && bucket.BytesOf(source) < bucket.Drafts.Options.AliasBytesMin)
         {
             await Replace(bucket, from, to);
             await bucket.Call("DEL", from);

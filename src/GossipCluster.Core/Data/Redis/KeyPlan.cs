@@ -37,8 +37,8 @@ public sealed class KeyPlan
     /// <summary>Says which errors of steps are a normal result. Any other one is the reply of the plan.</summary>
     internal Func<string, bool> Tolerates { get; init; } = static _ => false;
 
-    /// <summary>The <see cref="ICommandScope.Work"/> of combining the replies; null if that is no more than reading them.</summary>
-    internal Func<RedisReply[], long>? WorkOf { get; init; }
+    /// <summary>The bytes that combining the replies allocates and fills; null if they are no more than the replies have.</summary>
+    public Func<RedisReply[], long>? WorkOf { get; internal init; }
 
     /// <summary>Runs a command on each key, and adds up the replies.</summary>
     public static KeyPlan Count(string command, IEnumerable<ReadOnlyMemory<byte>> keys) =>

@@ -45,7 +45,7 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
     /// <summary>True if its plan can have a <see cref="KeyPlan.Then"/>.</summary>
     public bool Stores { get; init; }
 
-    /// <summary>True if its reply takes long to compute, so that other clients must be served between the calls of a pipeline.</summary>
+    /// <summary>True if its plan has a <see cref="KeyPlan.WorkOf"/>. In a plain database, it then joins no batch or transaction.</summary>
     public bool RunsAlone { get; init; }
 
     /// <summary>A key of another type counts as missing. A key that cannot be read does not.</summary>

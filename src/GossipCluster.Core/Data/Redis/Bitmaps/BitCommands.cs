@@ -25,7 +25,7 @@ internal static class BitCommands
             DecidesWith = BitFieldCommand.Writes,
         },
         new("BITFIELD_RO", -2, Read, (key, args) => BitFieldCommand.Run(key, args, mayWrite: false)),
-        new(BitOperation.StoreCommand, 3, Edit, BitOperation.Store) { Grows = true, DecidesWith = _ => true },
+        new(BitOperation.StoreCommand, -4, Edit, BitOperation.Store) { Grows = true, DecidesWith = _ => true },
     ];
 
     /// <summary>Parses the offset of a bit, which is given in units of so many bits.</summary>
