@@ -25,6 +25,7 @@ internal static class MultiKeyCommands
         Run = command.Stores ? (client, args) => StoreAsync(client, command.Name, command.Plan(args))
             : command.RunsAlone ? (client, args) => ComputeAsync(client, command.Plan(args))
             : null,
+        NeedsRun = command.StoresWith,
     };
 
     private static async ValueTask<RedisReply?> ComputeAsync(RedisConnection client, KeyPlan plan)

@@ -49,6 +49,9 @@ internal sealed record RedisCommand(string Name, int Arity, string? Difference =
     /// <summary>For a command that runs alone, after all earlier ones. The result is null if it has written its own replies.</summary>
     public Func<RedisConnection, Arguments, ValueTask<RedisReply?>>? Run { get; init; }
 
+    /// <summary>Says which calls need <see cref="Run"/>; the others use the plan. Null if all need it.</summary>
+    public Func<Arguments, bool>? NeedsRun { get; init; }
+
     public ClientState AlsoRuns { get; init; }
 
     /// <summary>True if a transaction may contain it although it has no plan. It then runs after the commands on keys.</summary>
@@ -74,6 +77,9 @@ internal sealed record RedisCommand(string Name, int Arity, string? Difference =
         AllOf(isAtomic).GetValueOrDefault(args.Name) ?? throw new RedisCommandException(RefusedCommands.ReasonFor(args.Name) is { } reason
             ? $"ERR {args.Name.ToUpperInvariant()} is refused. {reason}"
             : $"ERR unknown command '{args.Name}'{BeforeArguments}{FirstArgumentsOf(args)}");
+
+    /// <summary>True if this call cannot be in a batch with others.</summary>
+    public bool RunsAlone(Arguments args) => Run is not null && NeedsRun?.Invoke(args) != false;
 
     public CommandPlan PlanOf(RedisConnection client, Arguments args) => Plan is not null ? Plan(args) : ClientPlan!(client, args);
 

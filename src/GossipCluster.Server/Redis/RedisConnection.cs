@@ -267,7 +267,7 @@ internal sealed class RedisConnection(RedisListener server, ConnectionContext co
             Check(command, args);
             if (LastSubcommand is { } subcommand) totals = server.Statistics.TotalsOf(subcommand);
             Batch.Counts.AddCommand();
-            if (Transaction is null ? command.Run is not null : command.AlsoRuns.HasFlag(ClientState.InTransaction))
+            if (Transaction is null ? command.RunsAlone(args) : command.AlsoRuns.HasFlag(ClientState.InTransaction))
                 return RunAloneAsync(command, args, totals);
             if (!fits && Transaction is not null) throw server.Memory.Refusal();
             Transaction?.Add(command, args, _input.CommandBytes);

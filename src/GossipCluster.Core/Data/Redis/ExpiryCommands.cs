@@ -65,19 +65,22 @@ internal static class ExpiryCommands
 
     private static async Sliced<RedisReply> Expire(KeyDraft key, Arguments args, int unit, long origin)
     {
-        var conditions = ConditionsOf(args.Words.Skip(2));
+        var conditions = args.Left == 1 ? null : ConditionsOf(args.Words.Skip(2));
         var time = ReadTime(key, args, args.Next(), unit, origin, long.MinValue / unit);
+        if (!key.Exists || time == TimeSpan.Zero) key.RequireWholeKey();
+        return Of((conditions is null || AllHold(conditions, key, time)) && await Renew(key, time));
+    }
+
+    private static bool AllHold(HashSet<string> conditions, KeyDraft key, TimeSpan time)
+    {
         var before = key.View.End is { } end ? TimeSpan.FromMilliseconds(end - key.Now) : TimeToLive.Never;
-        var holds = conditions.All(condition => condition switch
+        return conditions.All(condition => condition switch
         {
             "NX" => before == TimeToLive.Never,
             "XX" => before != TimeToLive.Never,
             "GT" => time > before,
             _ => time < before,
         });
-
-        if (!key.Exists || time == TimeSpan.Zero) key.RequireWholeKey();
-        return Of(holds && await Renew(key, time));
     }
 
     private static HashSet<string> ConditionsOf(IEnumerable<ReadOnlyMemory<byte>> options)

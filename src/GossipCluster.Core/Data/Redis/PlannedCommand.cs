@@ -45,6 +45,9 @@ public sealed record PlannedCommand(string Name, int Arity, KeyUse Use, Func<Arg
     /// <summary>True if its plan can have a <see cref="KeyPlan.Then"/>.</summary>
     public bool Stores { get; init; }
 
+    /// <summary>For a command that stores only with an option: whether a call has it. It reads no argument.</summary>
+    public Func<Arguments, bool>? StoresWith { get; init; }
+
     /// <summary>True if its plan has a <see cref="KeyPlan.WorkOf"/>. In a plain database, it then joins no batch or transaction.</summary>
     public bool RunsAlone { get; init; }
 

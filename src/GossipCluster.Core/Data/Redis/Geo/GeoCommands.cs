@@ -52,9 +52,17 @@ internal static class GeoCommands
 
     private static PlannedCommand WithOptionalStore(string name, int requiredWords)
     {
-        return new PlannedCommand(name, -requiredWords, Write, Plan) { Stores = true, Keys = (1, 1, 1), Difference = NotAtomic };
+        return new PlannedCommand(name, -requiredWords, Write, Plan)
+        {
+            Stores = true,
+            StoresWith = args => TargetOf(args) is not null,
+            Keys = (1, 1, 1),
+            Difference = NotAtomic,
+        };
 
-        KeyPlan Plan(Arguments args) => GeoQuery.TargetIn(new Arguments([default, .. args.Words.Skip(requiredWords)])) is { } target
+        ReadOnlyMemory<byte>? TargetOf(Arguments args) => GeoQuery.TargetIn(new Arguments([default, .. args.Words.Skip(requiredWords)]));
+
+        KeyPlan Plan(Arguments args) => TargetOf(args) is { } target
             ? Store(name, target, args.Next(), args.Rest())
             : KeyPlan.Of(KeyStep.Of(name, args.Next(), args.Rest()));
     }
