@@ -11,7 +11,6 @@ public sealed class TrackingTests
         [nameof(TrackingRules.ChecksLag)] = new() { ChecksLag = false },
         [nameof(TrackingRules.ChecksOvertaking)] = new() { ChecksOvertaking = false },
         [nameof(TrackingRules.InvalidatesAtGaps)] = new() { InvalidatesAtGaps = false },
-        [nameof(TrackingRules.TimesExpiry)] = new() { TimesExpiry = false },
         [nameof(TrackingRules.AnnouncesWrites)] = new() { AnnouncesWrites = false },
     };
 
@@ -24,8 +23,7 @@ public sealed class TrackingTests
     [InlineData(nameof(TrackingRules.ChecksLag), 1)]
     [InlineData(nameof(TrackingRules.ChecksOvertaking), 1)]
     [InlineData(nameof(TrackingRules.InvalidatesAtGaps), 5)]
-    [InlineData(nameof(TrackingRules.TimesExpiry), 4)]
-    [InlineData(nameof(TrackingRules.AnnouncesWrites), 1)]
+    [InlineData(nameof(TrackingRules.AnnouncesWrites), 11)]
     public void A_cache_is_stale_without_a_rule(string rule, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(RunOf(seed, Mutants[rule], trace: false), CachingClients.Stale));
 
@@ -100,6 +98,25 @@ public sealed class TrackingTests
         story.Pass(2);
 
         Assert.Empty(node.Caches[0].Values);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 1)]
+    public void A_key_that_a_slow_clock_showed_after_its_expiry_is_invalidated_before_its_cleanup(bool timesExpiry, int staleCount)
+    {
+        var story = new Scenario(nodes: 3, hasRealTimes: true);
+        var node = Caching(story, story[0], new TrackingRules { TimesExpiry = timesExpiry });
+        story[1].ClockBehind = TimeSpan.FromSeconds(5);
+        new CachedCall(story.World, "SET k 1 PX 1000").SendTo(story[0]);
+        story.Pass(4);
+        new CachedCall(story.World, "GET k").SendFor(node, node.Caches[0], replica: story[1]);
+        story.Settle();
+        Assert.Equal("1", node.Caches[0].Values["k"].Text);
+
+        story.Pass(2.5);
+
+        Assert.Equal(staleCount, node.Caches[0].Values.Count);
     }
 
     /// <summary>The feed follows the first node. Its client has read a write that only the second node has.</summary>
