@@ -58,9 +58,11 @@ internal sealed class FleetOnShards(Random random) : IDecidingClients, IFleetSto
         random.Pick(nodes).Do(shard => shard.Write(client, command, new ReplicaAddress(World.Plan.N, 0), trace: null));
     }
 
+    /// <remarks>A delete has no items, but the next dot adds it to the ledger. Other writes without items only clean up.</remarks>
     public Replica? FindComplete(Key bucket)
     {
-        var writes = World.Oracles[0].Writes.Where(write => write.Key.Flat.StartsWith(bucket.BucketPrefix) && write.Items.Length > 0);
+        var ofBucket = World.Oracles[0].Writes.Where(write => write.Key.Flat.StartsWith(bucket.BucketPrefix)).ToList();
+        var writes = ofBucket.Where(write => write.Items.Length > 0 || ofBucket.Exists(next => Follows(next, write)));
         var dots = writes.Aggregate(DotSet.Empty, (all, write) => all.Union(write.Own));
         return Replicas.FirstOrDefault(replica => replica.HasAll(dots));
     }
@@ -70,6 +72,9 @@ internal sealed class FleetOnShards(Random random) : IDecidingClients, IFleetSto
         Declare();
         Declare(Grant.Index);
     }
+
+    private static bool Follows(Write next, Write removal) =>
+        next.Items.Length > 0 && next.Writer == removal.Writer && next.First == removal.First + 1;
 
     /// <summary>The first sales come before the faults. Otherwise many runs would end before the cluster has its voters.</summary>
     private Fleet Begin()

@@ -47,6 +47,10 @@ public sealed class FleetTests
     public void A_repeated_creation_does_not_wait_behind_an_edit_of_its_document() =>
         Assert.Null(Xunit.Record.Exception(new FleetOnReplica(seed: 4_002_256).Run));
 
+    [Fact]
+    public void A_replica_that_lacks_only_a_delete_does_not_stand_for_its_cluster() =>
+        Assert.Null(Xunit.Record.Exception(new DecidingRun(seed: 5_024_738, random => new FleetOnShards(random)).Run));
+
     [Theory]
     [InlineData(4_040_421)]
     [InlineData(4_052_661)]
