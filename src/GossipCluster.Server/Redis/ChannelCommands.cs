@@ -1,5 +1,8 @@
+using System.Globalization;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Node.Redis.Notifications;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
@@ -77,25 +80,34 @@ internal static class ChannelCommands
     private static async ValueTask<RedisReply?> InspectAsync(RedisConnection client, Arguments args)
     {
         client.Require(Access.Read, Bucket);
-        var channels = client.Server.Channels;
         return args.NextWord() switch
         {
-            "CHANNELS" => List(channels, args, TopicKind.Channel),
-            "SHARDCHANNELS" => List(channels, args, TopicKind.Sharded),
+            "CHANNELS" => List(client, args, TopicKind.Channel),
+            "SHARDCHANNELS" => List(client, args, TopicKind.Sharded),
             "NUMSUB" => await CountAsync(client, args, TopicKind.Channel),
             "SHARDNUMSUB" => await CountAsync(client, args, TopicKind.Sharded),
-            "NUMPAT" => Of(channels.CountOf(TopicKind.Pattern)),
+            "NUMPAT" => Of(client.Server.Channels.CountOf(TopicKind.Pattern)),
             var other => throw ConnectionCommands.Unknown(args, other),
         };
     }
 
-    private static RedisReply List(Channels channels, Arguments args, TopicKind kind)
+    private static RedisReply List(RedisConnection client, Arguments args, TopicKind kind)
     {
         if (args.Left > 1) throw RedisCommandException.Subcommand("PUBSUB", args.Words[1]);
 
         var pattern = args.Left > 0 ? new Glob(args.Next()) : null;
-        var names = channels.TopicsOf(kind).Select(topic => topic.Bytes);
+        var topics = client.Server.Channels.TopicsOf(kind, (topic, subscriber) => MaySee(client, topic, subscriber));
+        var names = topics.Select(topic => topic.Bytes);
         return Many(names.Where(name => pattern?.Matches(name.Span) != false).Select(name => Of(name)));
+    }
+
+    /// <summary>The channel of a key contains its name, so it is shown only to those who may read the key.</summary>
+    private static bool MaySee(RedisConnection client, Topic topic, Subscriber subscriber)
+    {
+        if (Notification.NumberIn(topic.Bytes.Span) is not { } number) return true;
+
+        var database = subscriber.Client.FirstDatabase + number;
+        return client.Caller?.May(Access.Read, BucketType.Redis.Name, database.ToString(CultureInfo.InvariantCulture)) == true;
     }
 
     private static async Task<RedisReply> CountAsync(RedisConnection client, Arguments args, TopicKind kind)

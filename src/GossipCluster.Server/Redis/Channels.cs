@@ -57,9 +57,10 @@ internal sealed class Channels(RedisMemory memory)
         foreach (var topic in subscriber.Topics.ToArray()) Remove(subscriber, topic);
     }
 
-    public Topic[] TopicsOf(TopicKind kind)
+    /// <summary>The topics of a kind that have a subscriber which passes a test.</summary>
+    public Topic[] TopicsOf(TopicKind kind, Func<Topic, Subscriber, bool> counts)
     {
-        lock (_gate) return [.. _subscribers.Keys.Where(topic => topic.Kind == kind)];
+        lock (_gate) return [.. _subscribers.Keys.Where(topic => topic.Kind == kind && _subscribers[topic].Any(one => counts(topic, one)))];
     }
 
     public int SubscribersOf(Topic topic)

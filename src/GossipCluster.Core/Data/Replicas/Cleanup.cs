@@ -159,7 +159,7 @@ internal sealed class Cleanup(
     private void NoteExpired(Key key, ItemTree tree, long now, List<FoundExpiry>? found)
     {
         feed.NoteExpired(key);
-        if (Ends.ExpiryOf(key, tree, now) is { } expiry) found?.Add(new FoundExpiry(key, expiry.Moment, now));
+        if (Ends.ExpiryOf(key, tree, now) is { } expiry) found?.Add(new FoundExpiry(key, expiry, now));
     }
 
     /// <summary>When a key ends, or earlier if a part of it does; 0 if it has no value.</summary>

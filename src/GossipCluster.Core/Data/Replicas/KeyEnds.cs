@@ -3,8 +3,8 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Replicas;
 
-/// <summary>A stored key, when it expired, and when a replica found that. Times are in milliseconds since 1970 UTC.</summary>
-internal readonly record struct FoundExpiry(Key Key, long End, long FoundAt);
+/// <summary>A stored key, its expiry, and when a replica found that, in milliseconds since 1970 UTC.</summary>
+internal readonly record struct FoundExpiry(Key Key, KeyEvent Event, long FoundAt);
 
 /// <summary>Makes the events for the expiries and evictions of one replica. Each is null if nobody wants it.</summary>
 internal sealed class KeyEnds(DurableState durable)

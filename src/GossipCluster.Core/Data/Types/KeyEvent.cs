@@ -27,4 +27,10 @@ public interface IKeyEventSink
 
     /// <summary>These events have taken effect, in this order.</summary>
     void Report(IReadOnlyList<KeyEvent> events);
+
+    /// <summary>True if this expiry is wanted, and this node has heard no report of it.</summary>
+    bool Awaits(KeyEvent expiry);
+
+    /// <summary>A replica has given up an awaited expiry, because no majority confirmed it in time.</summary>
+    void CountDropped();
 }

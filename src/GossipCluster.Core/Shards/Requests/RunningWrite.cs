@@ -249,7 +249,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     {
         if (_isIdDropped) outcome = WithDroppedId(outcome);
 
-        // Only now that the quorum has the write can a client read what an event announces.
+        // Not earlier, so that subscribers can read a successful write. One that missed its quorum is on this disk and will spread.
         if (Result?.Events is { } events) Shard.Events?.Report(events);
 
         // The write may have been waiting for the disk, so it is unknown whether it was stored.

@@ -7,9 +7,6 @@ namespace GossipCluster.Core.Shards.Upkeep;
 /// <summary>Reports the expiries that replicas find, long before the keys may be deleted (docs/design.md#0103).</summary>
 internal sealed class ExpiryReports(ShardContext shard) : ShardPart
 {
-    // Other primaries may find an expiry from just before the start only when this node is reachable again, and leave it to this node.
-    private const long MillisecondsBeforeStart = 3000;
-
     // A transfer or a hint can bring a key whose expiry was reported long ago.
     private const long AgeMillisecondsMax = 600_000;
 
@@ -39,7 +36,7 @@ internal sealed class ExpiryReports(ShardContext shard) : ShardPart
     public bool NeedsFirstEnded(HostedReplica hosted) =>
         _unreported.GetValueOrDefault(hosted) is { } expiries
         && expiries.FirstFoundAt <= hosted.Replica.Cleanup.FirstEndFoundAt
-        && expiries.IsReporter;
+        && expiries.CanReport;
 
     /// <summary>Runs <see cref="Cleanup.FindExpired"/>, and returns how many keys it looked at.</summary>
     public int Find(HostedReplica hosted, int keysMax)
@@ -61,7 +58,7 @@ internal sealed class ExpiryReports(ShardContext shard) : ShardPart
     }
 
     private bool IsNews(FoundExpiry expiry) =>
-        expiry.End >= Math.Max(_startedAt - MillisecondsBeforeStart, expiry.FoundAt - AgeMillisecondsMax);
+        expiry.Event.Moment >= Math.Max(_startedAt - KeyEnds.ReportTime, expiry.FoundAt - AgeMillisecondsMax);
 
     private void Continue()
     {

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Rounds;
@@ -9,11 +11,15 @@ namespace GossipCluster.Core.Shards.Upkeep;
 /// <summary>The expiries that one replica has found and not reported.</summary>
 /// <remarks>
 /// The first reachable primary reports them. It catches up with the others before, because it may have missed a renewal or a delete.
-/// The others keep theirs for a while, in case that primary turns out to be dead.
+/// The others keep theirs until they hear the report. If none comes, for whatever reason, they take over one after the other.
 /// </remarks>
 internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hosted)
 {
     private const int CountMax = 2000;
+    private const long MillisecondsPerRank = 5000;
+
+    // Later primaries share this rank, so that their turn comes within the report time.
+    private const int RankMax = 4;
 
     // After this patience, a majority is enough. A primary that reads its disk is reachable, but does not answer.
     private static readonly RoundTerms Terms = new()
@@ -26,6 +32,10 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
     private readonly Queue<FoundExpiry> _waiting = new();
     private Round? _round;
     private ulong _call;
+    private long _ringVersion;
+
+    // When the oldest awaited expiry was found, even if a full queue has dropped it since.
+    private long? _awaitedSince;
 
     // So many of the waiting expiries were found before the round began.
     private int _askedCount;
@@ -37,23 +47,36 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
     /// <summary>Null if none waits.</summary>
     public long? FirstFoundAt => _waiting.TryPeek(out var first) ? first.FoundAt : null;
 
-    public bool IsReporter => hosted.Protocol.Role.Primaries.FirstOrDefault(shard.Reaches) == shard.Self && IsMajority(shard.Reaches);
+    public bool CanReport => hosted.Protocol.IsPrimary && IsMajority(shard.Reaches);
+
+    public bool IsReporter => CanReport && WaitedMilliseconds >= Math.Min(Rank, RankMax) * MillisecondsPerRank;
+
+    private long WaitedMilliseconds => _awaitedSince is { } since ? Math.Max(0, hosted.Replica.Now() - since) : 0;
+
+    private int Rank => hosted.Protocol.Role.Primaries
+        .TakeWhile(node => node != shard.Self)
+        .Count(node => shard.Reaches(node) && shard.View.Can(node, Capability.KeyEvents));
+
+    private IKeyEventSink Sink => hosted.Replica.Cleanup.Ends.Sink!;
 
     public void Add(IEnumerable<FoundExpiry> found)
     {
         foreach (var expiry in found) _waiting.Enqueue(expiry);
     }
 
+    /// <summary>The clock of a peer that is behind proves nothing. The round asks that peer again.</summary>
     public void Receive(NodeName from, CoordinationMessage.BarrierReply reply)
     {
-        if (reply.Call == _call && _round?.Receive(from, reply.Clock) == true) Continue();
+        if (reply.Call == _call && !reply.Behind && _round?.Receive(from, reply.Clock) == true) Continue();
     }
 
     public void Continue()
     {
+        DropFinished();
+        _awaitedSince ??= FirstFoundAt;
         var isReporter = IsReporter;
-        DropOldest(isReporter ? int.MaxValue : CountMax);
-        if (!isReporter || _askedCount == 0) _round = null;
+        while (!isReporter && _waiting.Count > CountMax) TakeFirst();
+        if (!isReporter || _askedCount == 0 || _ringVersion != shard.View.Ring.Version) _round = null;
 
         while (isReporter && _waiting.Count > 0)
         {
@@ -67,42 +90,59 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
         }
     }
 
-    /// <summary>This node counts too.</summary>
+    /// <summary>This node counts too, if it is up to date.</summary>
     private bool IsMajority(Func<NodeName, bool> counts)
     {
         var others = hosted.Protocol.Role.LocalPrimaries;
-        return 2 * (1 + others.Count(counts)) > 1 + others.Count;
+        var own = hosted.Protocol.Role.IsUpToDate ? 1 : 0;
+        return 2 * (own + others.Count(counts)) > 1 + others.Count;
     }
 
-    private void DropOldest(int keptMax)
+    private void DropFinished()
     {
         var keptFrom = hosted.Replica.Now() - KeyEnds.ReportTime;
-        while (_waiting.Count > keptMax || FirstFoundAt < keptFrom)
+        while (FirstFoundAt < keptFrom)
         {
-            _waiting.Dequeue();
-            _askedCount = Math.Max(0, _askedCount - 1);
+            if (NeedsReport(TakeFirst())) Sink.CountDropped();
         }
+
+        while (_waiting.TryPeek(out var first) && (!Sink.Awaits(first.Event) || hosted.Replica.Durable.TreeOf(first.Key).IsEmpty))
+        {
+            TakeFirst();
+            _awaitedSince = null;
+        }
+    }
+
+    private FoundExpiry TakeFirst()
+    {
+        _askedCount = Math.Max(0, _askedCount - 1);
+        return _waiting.Dequeue();
     }
 
     private Round BeginRound()
     {
         _askedCount = _waiting.Count;
         _call = shard.NextNumber();
-        var question = new CoordinationMessage.BarrierRequest(_call, shard.View.Ring.Version);
+        _ringVersion = shard.View.Ring.Version;
+        var question = new CoordinationMessage.BarrierRequest(_call, _ringVersion);
         var peers = hosted.Protocol.Watermarks.OtherPrimaries;
         return new Round(shard, peers, Terms with { FetchesInto = hosted }, peer => shard.Effects.Send(peer, hosted.Address, question));
     }
 
-    /// <summary>A key that has got another end meanwhile is found again at that time.</summary>
     private void ReportAsked()
     {
-        var replica = hosted.Replica;
-        var now = replica.Now();
-        for (; _askedCount > 0; _askedCount--)
+        while (_askedCount > 0)
         {
-            var found = _waiting.Dequeue();
-            var expiry = replica.Cleanup.Ends.ExpiryOf(found.Key, replica.Durable.TreeOf(found.Key), now);
-            if (expiry?.Moment == found.End) replica.Cleanup.Ends.Report(expiry);
+            var found = TakeFirst();
+            if (NeedsReport(found)) Sink.Report([found.Event]);
         }
+    }
+
+    /// <summary>A key that has got another end meanwhile is found again at that time.</summary>
+    private bool NeedsReport(FoundExpiry found)
+    {
+        var replica = hosted.Replica;
+        return Sink.Awaits(found.Event)
+            && replica.Cleanup.Ends.ExpiryOf(found.Key, replica.Durable.TreeOf(found.Key), replica.Now())?.Moment == found.Event.Moment;
     }
 }

@@ -36,6 +36,8 @@ internal sealed class EventPublisher
         foreach (var notification in batch) _queue.Add(notification);
     }
 
+    public bool HasPublished(Notification end) => _ends.Contains(end);
+
     private Task PublishAsync(List<Notification> batch)
     {
         var hasSubscribers = _channels.CountOf(TopicKind.Channel) + _channels.CountOf(TopicKind.Pattern) > 0;

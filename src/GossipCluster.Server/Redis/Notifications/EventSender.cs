@@ -34,6 +34,12 @@ internal sealed class EventSender : IKeyEventSink
         }
     }
 
+    /// <summary>A node without a Redis port hears no reports, so it may repeat them.</summary>
+    public bool Awaits(KeyEvent expiry) =>
+        _setting.Classes.Includes(expiry.Name) && Notification.Of(expiry) is { } end && _publisher?.HasPublished(end) != true;
+
+    public void CountDropped() => RedisLimits.Count(NotificationQueue.Dropped);
+
     private Task SendAsync(List<Notification> batch)
     {
         _publisher?.Add(batch);

@@ -6,11 +6,15 @@ using GossipCluster.Core.Data.Redis.Notifications;
 
 namespace GossipCluster.Node.Redis.Notifications;
 
-/// <summary>The setting <c>notify-keyspace-events</c>, which is an entry of the cluster's metadata. Thread-safe.</summary>
+/// <summary>The setting <c>notify-keyspace-events</c>. Thread-safe.</summary>
+/// <remarks>Each letter is an entry of the cluster's metadata, so that concurrent additions merge.</remarks>
 internal sealed class EventSetting(ClusterDirectory directory)
 {
     public const string Name = "notify-keyspace-events";
 
+    private const string EntryPrefix = $"{MetadataName.SettingPrefix}{Name}/";
+    private const string On = "on";
+    private const string Off = "off";
     private const string Failed = $"ERR CONFIG SET failed (possibly related to argument '{Name}') - ";
 
     private volatile Parsed _parsed = new(MetadataTable.Empty, EventClasses.None);
@@ -24,8 +28,8 @@ internal sealed class EventSetting(ClusterDirectory directory)
             var parsed = _parsed;
             if (ReferenceEquals(parsed.Table, table)) return parsed.Classes;
 
-            var entry = table.Find(MetadataName.SettingPrefix + Name);
-            var classes = entry is null ? EventClasses.None : EventClasses.Of(Encoding.UTF8.GetString(entry.Value.Span));
+            var chosen = table.Under(EntryPrefix).Where(entry => Ascii.Equals(entry.Value.Span, On));
+            var classes = EventClasses.Of(string.Concat(chosen.Select(entry => entry.Name[EntryPrefix.Length..])));
             _parsed = new Parsed(table, classes);
             return classes;
         }
@@ -40,15 +44,21 @@ internal sealed class EventSetting(ClusterDirectory directory)
     public async Task<RedisReply> SetAsync(RedisConnection client, ReadOnlyMemory<byte> value)
     {
         var wanted = Parse(value);
-        Admit(client, wanted);
-        var isChange = wanted != Classes;
-        var change = new MetadataProtocol.PutSetting(Name, wanted.ToString());
+        var present = Classes;
+        Admit(client, present, wanted);
+        var letters = wanted.Letters.Union(present.Letters);
+        await Task.WhenAll(letters.Select(letter => PutAsync(client, letter, wanted.Letters.Contains(letter))));
+
+        if (wanted != present) client.Server.Audit.Add(client.Address, client.Caller, $"{Name} '{wanted}'", "done");
+        return RedisReply.Ok;
+    }
+
+    private async Task PutAsync(RedisConnection client, char letter, bool isOn)
+    {
+        var change = new MetadataProtocol.PutSetting($"{Name}/{letter}", isOn ? On : Off);
         var reply = await directory.ChangeAsync(change, client.Server.Stopping);
         if (reply is ChangeReply.Refused refused) throw new RedisCommandException(Failed + refused.Error.Sentence);
         if (reply is ChangeReply.Undecided undecided) throw new RedisCommandException($"UNCERTAIN {undecided.Sentence}");
-
-        if (isChange) client.Server.Audit.Add(client.Address, client.Caller, $"{Name} '{wanted}'", "done");
-        return RedisReply.Ok;
     }
 
     private static EventClasses Parse(ReadOnlyMemory<byte> value)
@@ -64,9 +74,8 @@ internal sealed class EventSetting(ClusterDirectory directory)
     }
 
     /// <summary>Libraries add their classes with the token of an application. Removing one can break other applications.</summary>
-    private void Admit(RedisConnection client, EventClasses wanted)
+    private void Admit(RedisConnection client, EventClasses present, EventClasses wanted)
     {
-        var present = Classes;
         client.Require(Access.Write, wanted.Covers(present) ? ChannelCommands.Bucket : string.Empty);
         if (!client.Server.Keyspace.Status.IsReady)
             throw new RedisCommandException("LOADING This node is starting. Use another node, or try again in a moment.");

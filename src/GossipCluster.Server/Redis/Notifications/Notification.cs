@@ -41,6 +41,17 @@ internal readonly record struct Notification(int Database, ReadOnlyMemory<byte> 
         ? new Notification(database, RedisText.FromStored(Encoding.UTF8.GetBytes(source.Key.Name)), source.Name, source.Moment)
         : null;
 
+    /// <summary>The number of the database in the name of a key's channel; null for other channels.</summary>
+    public static int? NumberIn(ReadOnlySpan<byte> channel)
+    {
+        var prefix = "__keyspace@"u8;
+        if (!channel.StartsWith(prefix)) return null;
+
+        var rest = channel[prefix.Length..];
+        var length = rest.IndexOf("__:"u8);
+        return length > 0 && byte.TryParse(rest[..length], NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
+
     /// <summary>The message on the channel of the key, for clients that give the database this number.</summary>
     public Publication OnKeyspace(int number) => On("keyspace", number, KeyName, RedisText.WordOf(Event));
 

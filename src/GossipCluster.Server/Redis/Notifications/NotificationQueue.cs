@@ -4,8 +4,9 @@ namespace GossipCluster.Node.Redis.Notifications;
 /// <remarks>Shards and links must not wait, so a full queue drops new notifications and counts them.</remarks>
 internal sealed class NotificationQueue(long bytesMax, Func<List<Notification>, Task> handle)
 {
+    public const string Dropped = "keyspace events";
+
     private const int BatchBytesMax = 64 << 10;
-    private const string Dropped = "keyspace events";
 
     private readonly Lock _gate = new();
 

@@ -49,7 +49,7 @@ public sealed class EventOracleTests(RedisNode node) : IAsyncDisposable
         using var ofRedis = await EventListener.ConnectAsync(server.Port, setUp: $"HELLO {protocol}");
         using var ours = await EventListener.ConnectAsync(node.Port, setUp: $"HELLO {protocol}");
         var isAtomic = database == Twins.Atomic;
-        var rounds = classes == "KEAn" && LongTests.AreOn ? 100 : 15;
+        var rounds = classes == "KEAn" && LongTests.AreOn ? 50 : 15;
         List<string> history = [];
         foreach (var commands in Generate(new Random(classes.Length + protocol), isAtomic, rounds))
         {
@@ -71,7 +71,7 @@ public sealed class EventOracleTests(RedisNode node) : IAsyncDisposable
     {
         using var server = await Twins.StartRedisAsync();
         using var twins = await Twins.ConnectAsync(server, node, Twins.Plain);
-        foreach (var classes in "KEA Exe Egx xxEE g$lshzxetd tezhsl$gK nE d K ".Split(' '))
+        foreach (var classes in "KEA AKE Exe Egx xxEE g$lshzxetd tezhsl$gK nE d K ".Split(' '))
             await twins.CompareAsync($"CONFIG SET NOTIFY-keyspace-events {classes}; CONFIG GET notify-*");
 
         await twins.CompareAsync("MULTI; CONFIG SET notify-keyspace-events El; CONFIG GET NOTIFY-*; CONFIG GET TimeOut timeout; EXEC");

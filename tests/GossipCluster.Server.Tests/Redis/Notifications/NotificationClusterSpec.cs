@@ -37,13 +37,15 @@ public sealed class NotificationClusterSpec : ClusterTest
         async Task CheckAsync(string phase, params ClusterNode[] writers)
         {
             List<string> expected = [];
+            List<Task<string>> writes = [];
             for (var i = 0; i < 24; i++)
             {
                 var database = i < 12 ? 0 : 4 + i;
-                Assert.Equal("+OK; +OK", await RunAsync(writers[i % writers.Length], $"SELECT {database}; SET {phase}{i} 1 PX 300"));
+                writes.Add(RunAsync(writers[i % writers.Length], $"SELECT {database}; SET {phase}{i} 1 PX 300"));
                 expected.AddRange($"__keyevent@{database}__:set {phase}{i}", $"__keyevent@{database}__:expired {phase}{i}");
             }
 
+            Assert.All(await Task.WhenAll(writes), reply => Assert.Equal("+OK; +OK", reply));
             foreach (var listener in (EventListener[])[first, second])
             {
                 var messages = await listener.ReadAsync(expected.Count);
@@ -67,6 +69,7 @@ public sealed class NotificationClusterSpec : ClusterTest
         var owner = await AuthAsync("owner", "write:redis");
         var shop = await AuthAsync("shop", "write:redis/0", "write:redis/channels");
         var reader = await AuthAsync("reader", "read:redis/1", "read:redis/16", "read:redis/channels");
+        await CheckConcurrentAdditionsAsync(node, shop, owner);
         Assert.StartsWith("+OK; -NOPERM", await RunAsync(node, $"{reader}; {Set} E$"), StringComparison.Ordinal);
         Assert.StartsWith("+OK; +OK; -NOPERM", await RunAsync(node, $"{shop}; {Set} KE$; {Set} E$"), StringComparison.Ordinal);
         Assert.Equal("+OK; +OK", await RunAsync(node, $"{owner}; {Set} E$"));
@@ -82,6 +85,13 @@ public sealed class NotificationClusterSpec : ClusterTest
         Assert.Equal(["__keyevent@1__:set a", "__keyevent@16__:set b"], await plain.ReadAsync(2));
         Assert.Equal("__keyevent@0__:set b", await atomic.ReadAsync());
 
+        using var ofPlain = await RedisClient.ConnectAsync(node.RedisPort);
+        using var ofAtomic = await RedisClient.ConnectAsync(ports.First);
+        await ofPlain.RunAsync($"{owner}; SUBSCRIBE __keyspace@0__:in0");
+        await ofAtomic.RunAsync($"{owner}; SUBSCRIBE __keyspace@0__:in16");
+        Assert.Equal("+OK; *[__keyspace@0__:in16]", await RunAsync(node, $"{reader}; PUBSUB CHANNELS"));
+        Assert.Equal("+OK; *[__keyspace@0__:in0]", await RunAsync(node, $"{shop}; PUBSUB CHANNELS"));
+
         async Task<string> AuthAsync(params string[] words) =>
             $"AUTH {(await GossipCli.RunAsync(node, ["token", "create", .. words], Cancel)).Output.Trim()}";
     }
@@ -95,6 +105,19 @@ public sealed class NotificationClusterSpec : ClusterTest
         await WaitForWritesAsync(cluster[0]);
 
         Assert.EndsWith("Upgrade all nodes.; +OK", await RunAsync(cluster[0], $"{Set} Ex; {Set} "), StringComparison.Ordinal);
+    }
+
+    /// <summary>A client that comes too late is refused, because it would remove a letter. All others keep theirs.</summary>
+    private static async Task CheckConcurrentAdditionsAsync(ClusterNode node, string application, string owner)
+    {
+        const string Letters = "glshzx";
+        for (var round = 0; round < 5; round++)
+        {
+            var replies = await Task.WhenAll(Letters.Select(letter => RunAsync(node, $"{application}; {Set} {letter}")));
+            var accepted = string.Concat(Letters.Where((_, i) => replies[i] == "+OK; +OK"));
+            Assert.NotEmpty(accepted);
+            Assert.Equal($"+OK; *[notify-keyspace-events {accepted}]; +OK", await RunAsync(node, $"{owner}; CONFIG GET notify-*; {Set} "));
+        }
     }
 
     private static async Task<string> RunAsync(ClusterNode node, string commands)

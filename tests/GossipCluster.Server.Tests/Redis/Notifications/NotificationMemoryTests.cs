@@ -39,8 +39,10 @@ public sealed class NotificationMemoryTests
         Assert.All([Expiry, Expiry with { Database = 1 }, Expiry with { Event = "evicted" }], end => Assert.True(ends.TryAdd(end)));
 
         AddMany(database: 2);
+        Assert.True(ends.Contains(Expiry));
         Assert.False(ends.TryAdd(Expiry));
         AddMany(database: 3);
+        Assert.False(ends.Contains(Expiry));
         Assert.True(ends.TryAdd(Expiry));
 
         void AddMany(int database) => Assert.Equal(

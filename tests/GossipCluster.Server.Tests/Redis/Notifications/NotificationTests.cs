@@ -99,6 +99,18 @@ public sealed class NotificationTests(RedisNode node) : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("KEA", "set, k, expire, k, expired")]
+    [InlineData("AKE", "set, k, expire, k, expired")]
+    [InlineData("Egx", "k")]
+    public async Task The_values_that_libraries_set_are_accepted_and_select_their_events(string classes, string beforeExpiry)
+    {
+        Assert.Equal("+OK; +OK", await _client.RunAsync($"CONFIG SET notify-keyspace-events {classes}; SET k 1 PX 1"));
+
+        var messages = await _events.ReadUntilAsync("__keyevent@0__:expired k");
+        Assert.Equal(beforeExpiry, string.Join(", ", messages.Select(message => message.Split(' ')[1])));
+    }
+
+    [Theory]
     [InlineData("EQ", "Invalid event class character")]
     [InlineData("Em", "Leave out the class 'm'")]
     public async Task A_class_that_does_not_exist_here_is_refused(string classes, string reason)

@@ -1,7 +1,11 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Simulation.Tests.Atomic;
@@ -14,6 +18,8 @@ public sealed class KeyEventTests : IKeyEventSink
     private static readonly Key Cached = Key.Of("caches", "b", "k");
 
     private readonly List<KeyEvent> _events = [];
+    private bool _areReportsHeard = true;
+    private int _droppedCount;
 
     private string Names => string.Join(' ', _events.Select(one => one.Name));
 
@@ -24,11 +30,13 @@ public sealed class KeyEventTests : IKeyEventSink
     public void One_node_reports_a_forwarded_write_and_one_its_expiry_also_if_a_primary_is_away(int away)
     {
         var world = Start(nodes: 4);
+        _areReportsHeard = false;
         Run(world, world[3], "SET v EX 2");
         if (away >= 0) world.Crash(world[away]);
         world.Pass(2 + 2);
         Assert.Equal("new set expire expired", Names);
 
+        _areReportsHeard = true;
         world.Pass(5);
         if (away >= 0) world.Start(world[away]);
         world.Pass(10);
@@ -47,6 +55,70 @@ public sealed class KeyEventTests : IKeyEventSink
         world.Crash(world[0]);
         world.Pass(2);
         Assert.Equal("new set expire expired", Names);
+    }
+
+    [Theory]
+    [InlineData(1, "new set expire expired", 0)]
+    [InlineData(2, "new set expire expired", 0)]
+    [InlineData(3, "new set expire", 3)]
+    public void Later_primaries_take_over_from_reachable_ones_that_cannot_report(int stuckCount, string expected, int droppedMax)
+    {
+        var world = Start();
+        Run(world, world[0], "SET v EX 1");
+        for (var place = 0; place < stuckCount; place++) world.Hold<CoordinationMessage.BarrierReply>(to: world[place]);
+        world.Pass(5 * stuckCount);
+        Assert.Equal("new set expire", Names);
+
+        world.Pass(4);
+        Assert.Equal(expected, Names);
+        world.Pass(35);
+        Assert.Equal(expected, Names);
+        Assert.InRange(_droppedCount, Math.Min(1, droppedMax), droppedMax);
+        Assert.Equal(0, world.KeyCount(world[0]));
+    }
+
+    [Fact]
+    public void No_primary_waits_for_an_older_node()
+    {
+        var world = Start();
+        Run(world, world[0], "SET v EX 1");
+        world.Hold<CoordinationMessage.BarrierReply>(to: world[0]);
+        world[1].Do(shard => shard.See(new ViewWithoutEvents(world[1].Name, world.Ring)));
+        world.Pass(3);
+
+        Assert.Equal("new set expire expired", Names);
+    }
+
+    [Theory]
+    [InlineData(10, "new set expire expired")]
+    [InlineData(40, "new set expire")]
+    public void An_expiry_during_a_short_stop_of_all_nodes_is_reported(int seconds, string expected)
+    {
+        var world = Start();
+        Run(world, world[0], "SET v EX 1");
+        foreach (var node in world.Nodes) world.Crash(node);
+        world.Pass(seconds);
+        foreach (var node in world.Nodes) world.Start(node);
+        world.Pass(8);
+
+        Assert.Equal(expected, Names);
+    }
+
+    [Theory]
+    [InlineData(Mutant.None, "new set expire persist")]
+    [InlineData(Mutant.BehindIsEvidence, "new set expire persist expired")]
+    public void A_new_primary_confirms_no_expiry(Mutant mutant, string expected)
+    {
+        var world = Start(nodes: 4, mutant);
+        Run(world, world[0], "SET v EX 2");
+        world.Hold<PeerMessage>(to: world[0]);
+        world.Hold<PeerMessage>(to: world[3]);
+        Run(world, world[1], "PERSIST");
+        world.Silence(world[1]);
+        world.Change(ring => ring.Without(world[2].Name));
+        world.Pass(12);
+
+        Assert.Equal(expected, Names);
     }
 
     [Theory]
@@ -75,7 +147,7 @@ public sealed class KeyEventTests : IKeyEventSink
         var commands = string.Join("; ", Enumerable.Range(0, Count).Select(number => $"SET {number} v EX 2"));
         Assert.True(new BucketCall(world.World, commands) { Name = "fill" }.SendTo(world[0]).Await().IsAnswered);
         _events.Clear();
-        var late = world.Hold<Core.Shards.Coordination.CoordinationMessage.BarrierReply>();
+        var late = world.Hold<CoordinationMessage.BarrierReply>();
         world.Pass(12);
         late.Release();
         world.Pass(15);
@@ -124,6 +196,10 @@ public sealed class KeyEventTests : IKeyEventSink
 
     void IKeyEventSink.Report(IReadOnlyList<KeyEvent> events) => _events.AddRange(events);
 
+    bool IKeyEventSink.Awaits(KeyEvent expiry) => !_areReportsHeard || !_events.Contains(expiry);
+
+    void IKeyEventSink.CountDropped() => _droppedCount++;
+
     private static void Run(Scenario world, SimNode node, string command)
     {
         var write = world.Command(node, Cached, command);
@@ -133,4 +209,9 @@ public sealed class KeyEventTests : IKeyEventSink
 
     private Scenario Start(int nodes = 3, Mutant mutant = Mutant.None) =>
         new(nodes, options: new ShardOptions { Replica = new ReplicaOptions { Features = new(this) } }, mutant: mutant, hasRealTimes: true);
+
+    private sealed record ViewWithoutEvents(NodeName Self, Ring Ring) : ShardView(Self, Ring)
+    {
+        public override bool Can(NodeName peer, Capability capability) => capability != Capability.KeyEvents;
+    }
 }

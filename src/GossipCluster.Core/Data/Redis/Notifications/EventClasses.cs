@@ -39,6 +39,9 @@ public sealed record EventClasses
     /// <summary>No notifications.</summary>
     public static EventClasses None { get; } = new(string.Empty);
 
+    /// <summary>Each letter once, with <c>A</c> spelled out.</summary>
+    public IEnumerable<char> Letters => _letters;
+
     /// <summary>True if each key has a channel, whose messages are events.</summary>
     public bool OnKeyspace => Has('K');
 
