@@ -41,7 +41,10 @@ public sealed class WatchOracleTests(RedisNode node)
             + "|GEORADIUSBYMEMBER k a 5 km STOREDIST j|GEOSEARCHSTORE k j FROMLONLAT 1 1 BYRADIUS 5 km"),
         ("PFADD k a", "PFADD k|PFADD k a|PFADD k b|PFMERGE k|PFMERGE k k j|PFMERGE j k"),
         ("XADD k 1 a b; XADD k 2 a b", "XADD k 3 a b|XADD k 1 a b|XADD k NOMKSTREAM 3 a b|XADD k MAXLEN 0 3 a b|XDEL k 1|XDEL k 9"
-            + "|XTRIM k MAXLEN 1|XTRIM k MAXLEN 9|XTRIM k MINID 1|XTRIM k MAXLEN ~ 1|XSETID k 2|XSETID k 1"),
+            + "|XTRIM k MAXLEN 1|XTRIM k MAXLEN 9|XTRIM k MINID 1|XTRIM k MAXLEN ~ 1|XSETID k 2|XSETID k 1|XSETID k 9 ENTRIESADDED 5"),
+        ("XADD k 1 a b; XGROUP CREATE k g 0; XREADGROUP GROUP g c STREAMS k >; XADD k 2 a b",
+            "XREADGROUP GROUP g c STREAMS k >|XACK k g 1|XCLAIM k g d 0 1|XAUTOCLAIM k g d 0 0|XGROUP CREATE k h 0 MKSTREAM"
+            + "|XGROUP SETID k g 0|XGROUP CREATECONSUMER k g d|XGROUP DELCONSUMER k g c|XGROUP DESTROY k g"),
     ];
 
     // A plain database compares the items of a key. These writes renew items, so that they win against concurrent writes.

@@ -1,3 +1,5 @@
+using System.Text;
+using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Simulation.Tests.Checks;
@@ -83,9 +85,20 @@ public sealed class ConsumerGroupTests
         Assert.Equal(["s 1-0 f v", "1", "1", "1"], Run(s, $"{Read}; XACK s g 1; XDEL s 1; XTRIM s MAXLEN 1"));
     }
 
+    [Fact]
+    public void A_group_with_two_positions_delivers_nothing_and_can_be_destroyed()
+    {
+        var s = StoryOf();
+        var imported = new ConsumerGroup("g"u8.ToArray(), new GroupPosition(new StreamId(1, 0), EntriesRead: 1), Consumers: []);
+        Run(s, $"X.SETROWS s none {Encoding.ASCII.GetString(imported.ToRows().Single())}");
+
+        Assert.StartsWith("ERR The consumer group is not valid", Run(s, Read)[0], StringComparison.Ordinal);
+        Assert.Equal(["1", ""], Run(s, "XGROUP DESTROY s g; XINFO GROUPS s"));
+    }
+
     [Slow]
     [Fact]
-    public void On_full_nodes_a_long_pending_list_grows_only_after_acknowledgements()
+    public void On_full_nodes_a_long_pending_list_grows_only_after_acknowledgements_and_stops_no_other_group()
     {
         var s = StoryOf();
         var name = new string('n', 1024);
@@ -96,6 +109,9 @@ public sealed class ConsumerGroupTests
         var replies = Enumerable.Range(0, 7).Select(_ => Run(s, read)[0]).ToList();
 
         Assert.StartsWith("OOM Memory is full, and the consumer groups", replies[^1], StringComparison.Ordinal);
+        Assert.Equal(["s 1-0 f v", "1"], Run(s, $"{Read}; XACK s g 1"));
+        Assert.StartsWith("OOM Too little", Run(s, $"XGROUP DESTROY s {name}")[0], StringComparison.Ordinal);
+        Assert.StartsWith("OOM Too little", Run(s, $"XGROUP DELCONSUMER s {name} {name}")[0], StringComparison.Ordinal);
         Assert.Equal(["1-0", "2"], Run(s, $"XCLAIM s {name} {name[1..]} 0 1 JUSTID; XACK s {name} 1 2"));
         Assert.Matches(@"^s( \d+-0 f v){1,2}$", Run(s, read)[0]);
     }

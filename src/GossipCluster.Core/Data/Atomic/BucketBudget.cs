@@ -30,6 +30,8 @@ internal sealed class BucketBudget(Drafts drafts, long freeBytes)
     /// <summary>The work that the request has earned.</summary>
     public long Credit { get; private set; }
 
+    public long FreeBytes => freeBytes;
+
     public bool Earns { get; set; }
 
     public static ScriptAbortedException TooMuchWork =>

@@ -203,6 +203,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
         {
             ReplyBytesMax = ReplyBytesMax,
             IsMemoryFull = !Room.ForKey,
+            FreeBytes = _budget.FreeBytes,
         };
         return Run(DataType.Map, key, commands, context, command.IsUnwatched);
     }

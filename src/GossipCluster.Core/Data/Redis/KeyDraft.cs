@@ -59,6 +59,9 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     /// <inheritdoc cref="RunCommands.IsMemoryFull"/>
     public bool IsMemoryFull { get; private set; }
 
+    /// <inheritdoc cref="RunCommands.FreeBytes"/>
+    public long FreeBytes { get; private set; }
+
     /// <summary>The size of one reply.</summary>
     public long ReplyBytesMax { get; private set; }
 
@@ -91,6 +94,7 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         _stageOldShare = context.StageOldShare;
         ReplyBytesMax = run.ReplyBytesMax;
         IsMemoryFull = run.IsMemoryFull;
+        FreeBytes = run.FreeBytes;
         _hasMemberWithout = context.HasMemberWithout;
         Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;

@@ -45,6 +45,9 @@ public sealed record RunCommands(
     /// <summary>True in an atomic bucket whose voters are full. It has no form on the wire either.</summary>
     internal bool IsMemoryFull { get; init; }
 
+    /// <summary>In an atomic bucket: the memory that the changes may take until they are written. It is not on the wire.</summary>
+    internal long FreeBytes { get; init; }
+
     /// <inheritdoc/>
     public override bool IsRepeatable => OnlyReads;
 

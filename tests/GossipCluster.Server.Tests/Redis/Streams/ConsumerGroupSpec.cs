@@ -48,7 +48,11 @@ public sealed class ConsumerGroupSpec : ClusterTest
     public async Task A_stream_gets_no_groups_and_no_counts_while_a_member_would_not_keep_them()
     {
         TakesLong();
-        var old = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "consumer-groups" };
+        var old = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["GOSSIPCLUSTER_TESTING"] = "1",
+            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "consumer-groups",
+        };
         var cluster = await StartCompleteAsync(2, Plan with { Environment = old });
         using var client = await ConnectAsync(cluster[0]);
 

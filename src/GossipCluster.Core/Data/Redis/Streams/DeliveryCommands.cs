@@ -42,9 +42,9 @@ internal static class DeliveryCommands
     private static async Sliced<RedisReply> DeliverNew(KeyDraft key, StoredGroup group, Request read)
     {
         var from = group.Row.Position;
-        var stream = await StreamView.Of(key);
-        if (!HasEntryAfter(stream, from)) return Nil;
+        if (StreamView.EndsBy(key.View, from.LastId)) return Nil;
 
+        var stream = await StreamView.Of(key);
         var counts = stream.ReadCounts();
         var draft = new GroupDraft(key, group);
         draft.See(read.Consumer);
@@ -110,16 +110,15 @@ internal static class DeliveryCommands
 
         var group = StoredGroup.Find(key, args.Next())
             ?? throw new RedisCommandException("NOGROUP the consumer group this client was blocked on no longer exists");
-        var stream = await StreamView.Of(key);
         var from = group.Row.Position;
-        return Of(HasEntryAfter(stream, from) ? stream.Length - NextRank(stream, from, StreamRemovals.Of(key.View)) : 0);
+        if (StreamView.EndsBy(key.View, from.LastId)) return Of(0);
+
+        var stream = await StreamView.Of(key);
+        return Of(stream.Length - NextRank(stream, from, StreamRemovals.Of(key.View)));
     }
 
     private static int NextRank(StreamView stream, GroupPosition from, StreamRemovals removals) =>
         stream.RankAfter(from.LastId.Number, guess: from.EntriesRead - removals.Count);
-
-    private static bool HasEntryAfter(StreamView stream, GroupPosition position) =>
-        stream.Length > 0 && stream.IdAt(stream.Length - 1).Number > position.LastId.Number;
 
     private readonly record struct Request(ReadOnlyMemory<byte> Consumer, long CountMax, long BytesMax, bool NeedsAck)
     {

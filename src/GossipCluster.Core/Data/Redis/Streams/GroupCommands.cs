@@ -7,6 +7,9 @@ namespace GossipCluster.Core.Data.Redis.Streams;
 /// <summary>The subcommands of XGROUP, after their options were read.</summary>
 internal static class GroupCommands
 {
+    // About the least size of the item of a row, without the names in it.
+    private const int RowBytes = 48;
+
     public static KeyCommand[] All =>
     [
         StreamCommands.Unwatched("XGROUP.CREATE", 5, Create),
@@ -52,9 +55,13 @@ internal static class GroupCommands
         RequireStream(key);
         var table = new GroupTable(key);
         var name = args.Next();
-        if (table.Find(GroupRows.GroupKey(name)) is not { } own) return Of(false);
+        var own = GroupRows.GroupKey(name);
+        if (table.Find(own) is null) return Of(false);
 
-        await table.Apply(table.Scan(new GroupRows(name).Contents).Prepend(own).Select(row => (row, false)));
+        // The rows are not decoded, so that an invalid group can be destroyed too.
+        var rows = new GroupRows(name);
+        GroupLimits.CheckRemoval(key, table.BytesBetween(rows.Contents, rows.AfterContents) / (RowBytes + name.Length));
+        await table.Apply(table.Scan(own).Concat(table.Scan(rows.Contents)).Select(row => (row, false)));
         return Of(true);
     }
 
@@ -75,6 +82,7 @@ internal static class GroupCommands
         var group = NextGroup(key, args);
         if (group.FindConsumer(args.Next()) is not { } consumer) return Of(0);
 
+        GroupLimits.CheckRemoval(key, 2 * consumer.PendingCount);
         await group.Table.Apply(ChangesWithout(group, consumer));
         return Of(consumer.PendingCount);
     }

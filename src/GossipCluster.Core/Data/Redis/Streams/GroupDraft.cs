@@ -22,7 +22,11 @@ internal sealed class GroupDraft(KeyDraft key, StoredGroup group)
     public long CommandBytes { get; set; }
 
     /// <summary>True if a further entry may become pending.</summary>
-    public bool HasRoom => IsBelow(key.IsMemoryFull ? GroupLimits.BytesMaxIfFull : GroupLimits.BytesMax);
+    public bool HasRoom => IsBelow(key.IsMemoryFull ? GroupLimits.BytesMaxIfFull : GroupLimits.BytesMax)
+        || (IsListSmall && IsBelow(GroupLimits.BytesMaxForSmallLists));
+
+    private bool IsListSmall =>
+        group.Table.BytesBetween(group.Rows.Pending, group.Rows.AfterContents) + _addedBytes < GroupLimits.SmallListBytes;
 
     public PendingRow? FindPending(StreamId id) => PendingChange(id).After;
 

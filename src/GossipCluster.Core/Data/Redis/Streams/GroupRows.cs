@@ -33,7 +33,11 @@ internal sealed class GroupRows(ReadOnlyMemory<byte> group)
 
     public byte[] Pending => field ??= [.. Contents, 2];
 
-    public static RedisCommandException Invalid => new("ERR The stream has a consumer group that is not valid. Was it changed over HTTP?");
+    /// <summary>A key after all <see cref="Contents"/>.</summary>
+    public byte[] AfterContents => [.. Contents, byte.MaxValue];
+
+    public static RedisCommandException Invalid =>
+        new("ERR The consumer group is not valid. Was it changed over HTTP, or used during an import? Destroy it, or import it again.");
 
     public static byte[] GroupKey(ReadOnlyMemory<byte> name) => Begin(Groups, name).ToArray();
 

@@ -26,6 +26,10 @@ internal readonly struct GroupTable(KeyDraft key)
 
     public long ByteCount => _view.Tree.BytesBefore(End) - _view.Tree.BytesBefore(Start);
 
+    /// <summary>The size of the rows from one key up to another.</summary>
+    public long BytesBetween(byte[] from, byte[] to) =>
+        _view.Tree.BytesBefore([.. Start, .. to]) - _view.Tree.BytesBefore([.. Start, .. from]);
+
     /// <summary>The row with this key; null if there is none.</summary>
     public ReadOnlyMemory<byte>? Find(ReadOnlySpan<byte> rowKey)
     {

@@ -20,8 +20,14 @@ internal sealed class StoredGroup(KeyDraft key, GroupRow row)
     public PendingRow? LastPending => Table.FindLast(Rows.Pending) is { } last ? Rows.ReadPending(last) : null;
 
     /// <summary>Null if the key or the group is missing.</summary>
-    public static StoredGroup? Find(KeyDraft key, ReadOnlyMemory<byte> name) =>
-        new GroupTable(key).Find(GroupRows.GroupKey(name)) is { } found && key.Exists ? new(key, GroupRows.ReadGroup(found)) : null;
+    public static StoredGroup? Find(KeyDraft key, ReadOnlyMemory<byte> name)
+    {
+        var rows = new GroupTable(key).Scan(GroupRows.GroupKey(name)).Take(2).ToList();
+        if (rows.Count == 0 || !key.Exists) return null;
+
+        // A worker can create the group while an import writes it in parts. With two positions, it would deliver each entry twice.
+        return rows is [var only] ? new StoredGroup(key, GroupRows.ReadGroup(only)) : throw GroupRows.Invalid;
+    }
 
     /// <summary>All groups of a stream, ordered by name.</summary>
     public static async Sliced<List<StoredGroup>> AllOf(KeyDraft key)

@@ -171,9 +171,12 @@ internal static class StreamCommands
     /// <summary>Up to so many entries after an id.</summary>
     private static async Sliced<RedisReply> After(KeyDraft key, Arguments args)
     {
-        var stream = await StreamView.Of(key);
+        var view = key.As(List);
         var id = args.Take(">") ? throw new RedisCommandException(OnlyForGroups) : StreamId.Parse(args.Next().Span);
         var count = int.CreateSaturating(args.NextInteger());
+        if (StreamView.EndsBy(view, id)) return Many([]);
+
+        var stream = await StreamView.Of(key);
         return await key.Many(stream.Members.Between((stream.RankAfter(id.Number), stream.Length)).Take(count).Select(stream.ReplyOf));
     }
 

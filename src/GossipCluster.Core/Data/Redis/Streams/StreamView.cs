@@ -25,6 +25,17 @@ internal readonly struct StreamView(KeyView view, ImmutableSortedSet<ScoredMembe
 
     public static StreamId LastIdOf(KeyView key) => key.LastStreamId is { } text ? StreamId.Parse(text.Span) : default;
 
+    /// <summary>True if the stream has no entry after an id. It needs no index, so polls of many idle streams build none.</summary>
+    public static bool EndsBy(KeyView stream, StreamId id)
+    {
+        var list = KeyView.PathOf(DataType.List);
+        var last = stream.Tree.PathBefore([.. list, ItemPath.Element + 1]);
+        if (!last.StartsWith([.. list, ItemPath.Element])) return true;
+
+        var items = stream.Tree.At(last);
+        return items.MoveNext() && StreamEntry.IdOf(ListBuilder.ValueOf(items.Current).Span).Number <= id.Number;
+    }
+
     /// <summary>False while a member would not keep groups and counts, unless the stream has groups already.</summary>
     public static bool MayHaveGroups(KeyDraft key) => key.AllNodesHave(Capability.ConsumerGroups) || key.View.HasContent(GroupTable.Path);
 
