@@ -88,7 +88,8 @@ public sealed class AtomicClusterSpec : ClusterTest
         Assert.Equal("1; +OK; 2; +OK; $-1", await first.RunAsync("GET b; SELECT 31; GET b; SELECT 0; GET b"));
         Assert.Equal("-ERR DB index is out of range", await second.RunAsync("SELECT 16"));
         Assert.Equal(":1; :1; 2", await second.RunAsync("COPY b 3 DB 15; EVAL return(redis.call('copy',3,'d','db',15)) 0; GET d"));
-        Assert.Matches("^-CROSSSLOT .*; -ERR DB index is out of range$", await second.RunAsync("COPY b e DB 0; COPY b e DB 31"));
+        Assert.Equal(":1", await second.RunAsync("COPY b d DB 31 REPLACE"));
+        Assert.Matches("^-CROSSSLOT .*; -ERR DB index is out of range$", await second.RunAsync("COPY b e DB 0; COPY b e DB 32"));
     }
 
     private static async Task<RedisClient> ConnectAsync(ClusterNode node)

@@ -18,10 +18,10 @@ public static class DatabaseNumbers
         return number >= 0 && number < count ? (int)number : throw new RedisCommandException("ERR DB index is out of range");
     }
 
-    /// <summary>The words of a command from the atomic port, with the numbers that buckets have. Invalid numbers stay invalid.</summary>
+    /// <summary>The words of a command from the atomic port, with the numbers that buckets have. It may use those too.</summary>
     public static IReadOnlyList<ReadOnlyMemory<byte>> FromAtomicPort(string command, IReadOnlyList<ReadOnlyMemory<byte>> words) =>
         command == "COPY" ? [.. words.Take(CopyOptionsStart), .. words.Skip(CopyOptionsStart).Select(Renumber)] : words;
 
     private static ReadOnlyMemory<byte> Renumber(ReadOnlyMemory<byte> word) =>
-        RedisText.IntegerOf(word.Span) is long number and >= 0 and < 2 * FirstAtomic ? RedisText.WordOf(FirstAtomic + number) : word;
+        RedisText.IntegerOf(word.Span) is long number and >= 0 and < FirstAtomic ? RedisText.WordOf(FirstAtomic + number) : word;
 }
