@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;

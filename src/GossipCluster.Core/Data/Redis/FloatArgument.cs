@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Text;
 using System.Globalization;
 using System.Numerics;
@@ -11,6 +12,8 @@ internal static class FloatArgument
     // So many hexadecimal digits fit into a double.
     private const int HexBytesMax = 250;
 
+    private static readonly SearchValues<byte> PartsOfZero = SearchValues.Create("+-0.xX"u8);
+
     /// <summary>An increment or a timeout: decimal, hexadecimal or infinite. Null for anything else.</summary>
     public static double? Of(ReadOnlySpan<byte> text) => RedisText.RealOf(text) ?? HexadecimalOf(text);
 
@@ -21,7 +24,7 @@ internal static class FloatArgument
         if (number != 0) return number;
 
         var digits = text.IndexOfAny(text.ContainsAny("xX"u8) ? "pP"u8 : "eE"u8) is >= 0 and var end ? text[..end] : text;
-        return digits.ContainsAnyExcept("+-0.xX"u8) ? null : number;
+        return digits.ContainsAnyExcept(PartsOfZero) ? null : number;
     }
 
     /// <summary>An end of a range of scores. It may be empty, begin with spaces, or overflow.</summary>

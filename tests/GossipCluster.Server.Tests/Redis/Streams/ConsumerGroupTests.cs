@@ -6,6 +6,8 @@ namespace GossipCluster.Node.Tests.Redis.Streams;
 [Collection(RedisNodeTests.Name)]
 public sealed class ConsumerGroupTests(RedisNode node)
 {
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Fact]
     public async Task An_entry_wakes_one_consumer_of_each_group_and_none_that_has_left()
     {
@@ -34,7 +36,7 @@ public sealed class ConsumerGroupTests(RedisNode node)
         Assert.Equal("*-1", await first.RunAsync("XREADGROUP GROUP g first BLOCK 1 STREAMS s >"));
 
         Task WaitForBlockedAsync(int count) =>
-            Eventually.EqualAsync($"{count}", _ => RedisNode.InfoAsync(producer, "blocked_clients"), producer.Patience);
+            Eventually.EqualAsync($"{count}", _ => RedisNode.InfoAsync(producer, "blocked_clients"), producer.Patience, Cancel);
     }
 
     [Fact]
@@ -43,10 +45,10 @@ public sealed class ConsumerGroupTests(RedisNode node)
         using var producer = await node.EmptyAtomicAsync();
         await producer.RunAsync("XGROUP CREATE s g $ MKSTREAM");
         var reads = Task.WhenAll(Enumerable.Range(1, 8).Select(ReadAsync));
-        await Eventually.EqualAsync("8", _ => RedisNode.InfoAsync(producer, "blocked_clients"), producer.Patience);
+        await Eventually.EqualAsync("8", _ => RedisNode.InfoAsync(producer, "blocked_clients"), producer.Patience, Cancel);
 
         await producer.RunAsync($"MULTI; {Add(1, 5)}; EXEC");
-        await Eventually.EqualAsync("3", _ => RedisNode.InfoAsync(producer, "blocked_clients"), producer.Patience);
+        await Eventually.EqualAsync("3", _ => RedisNode.InfoAsync(producer, "blocked_clients"), producer.Patience, Cancel);
         await producer.RunAsync(Add(6, 3));
 
         Assert.Equal(Enumerable.Range(1, 8).Select(id => $"+OK; *[*[s *[*[{id}-0 *[a b]]]]]"), (await reads).Order(StringComparer.Ordinal));

@@ -51,6 +51,8 @@ public sealed partial class StreamOracleTests(RedisNode node)
     [GeneratedRegex(@":1\d{12}\b|(?<=idle ):\d+|(?<=\[\d+-\d+ [^ :]* ):\d+(?= :)", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Times { get; }
 
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
@@ -90,7 +92,7 @@ public sealed partial class StreamOracleTests(RedisNode node)
             await others.CompareAsync("FLUSHDB; XGROUP CREATE s g $ MKSTREAM; XGROUP CREATE t g $ MKSTREAM");
             var read = consumers.CompareAsync("XREADGROUP GROUP g ann BLOCK 0 STREAMS s t > >");
             foreach (var other in others.Both)
-                await Eventually.EqualAsync("1", _ => RedisNode.InfoAsync(other, "blocked_clients"), other.Patience);
+                await Eventually.EqualAsync("1", _ => RedisNode.InfoAsync(other, "blocked_clients"), other.Patience, Cancel);
 
             await others.CompareAsync(commands);
             await read;

@@ -43,6 +43,8 @@ public sealed class TrackingOracleTests(RedisNode node)
     private static readonly string[] AtomicWrites =
         [.. Writes, "RENAME s0~ s1~", "COPY l0~ l1~", "XADD x@ #-1 f v", "EVAL return(redis.call('INCR','s@')) 0"];
 
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
@@ -73,7 +75,7 @@ public sealed class TrackingOracleTests(RedisNode node)
     {
         using var server = await Twins.StartRedisAsync();
         using var writer = await Twins.ConnectAsync(server, node, database);
-        await Eventually.EqualAsync("0", _ => RedisNode.InfoAsync(writer.Ours, "tracking_clients"), writer.Ours.Patience);
+        await Eventually.EqualAsync("0", _ => RedisNode.InfoAsync(writer.Ours, "tracking_clients"), writer.Ours.Patience, Cancel);
         using var redis = await TrackingRedisClient.ConnectAsync(server.Port, $"SELECT {database}; CLIENT TRACKING {mode}");
         using var ours = await TrackingRedisClient.ConnectAsync(node.Port, $"SELECT {database}; CLIENT TRACKING {mode}");
         var random = new Random(database + mode.Length);

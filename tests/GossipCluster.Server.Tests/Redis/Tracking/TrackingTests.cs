@@ -7,6 +7,8 @@ namespace GossipCluster.Node.Tests.Redis.Tracking;
 [Collection(RedisNodeTests.Name)]
 public sealed class TrackingTests(RedisNode node)
 {
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
     [Theory]
     [InlineData(Twins.Plain, "ON", "GET k", "PEXPIRE k 1")]
     [InlineData(Twins.Plain, "ON", "GET k", "FLUSHALL")]
@@ -69,7 +71,7 @@ public sealed class TrackingTests(RedisNode node)
         using var reader = await RedisClient.ConnectAsync(node.Port);
         await reader.RunAsync("HELLO 3; CLIENT TRACKING ON NOLOOP; GET k");
         await reader.SendAsync("BLPOP list 0\r\n");
-        await Eventually.EqualAsync("1", _ => RedisNode.InfoAsync(writer, "blocked_clients"), writer.Patience);
+        await Eventually.EqualAsync("1", _ => RedisNode.InfoAsync(writer, "blocked_clients"), writer.Patience, Cancel);
 
         await writer.RunAsync("SET k 1");
 
@@ -133,7 +135,7 @@ public sealed class TrackingTests(RedisNode node)
         Assert.Equal("1 2 2 0", await CountsAsync(observer));
 
         await two.RunAsync("QUIT");
-        await Eventually.EqualAsync("0 0 0 0", _ => CountsAsync(observer), observer.Patience);
+        await Eventually.EqualAsync("0 0 0 0", _ => CountsAsync(observer), observer.Patience, Cancel);
     }
 
     private static async Task<string> CountsAsync(RedisClient client)
@@ -147,7 +149,7 @@ public sealed class TrackingTests(RedisNode node)
     private async Task<RedisClient> EmptyAsync()
     {
         var client = await node.EmptyAsync();
-        await Eventually.EqualAsync("0 0 0 0", _ => CountsAsync(client), client.Patience);
+        await Eventually.EqualAsync("0 0 0 0", _ => CountsAsync(client), client.Patience, Cancel);
         return client;
     }
 
