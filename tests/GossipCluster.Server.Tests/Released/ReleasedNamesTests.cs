@@ -64,6 +64,9 @@ public sealed class ReleasedNamesTests
     [Fact]
     public void Served_Redis_commands_only_grow() => ReleasedList.AssertIs("redis.txt", RedisCommand.All.Keys);
 
+    [Fact]
+    public void Commands_of_atomic_databases_only_grow() => ReleasedList.AssertIs("redis-atomic.txt", AtomicCommands.All.Keys);
+
     private static IEnumerable<string> LinesOf(string name, Command command) =>
     [
         name,
