@@ -39,9 +39,10 @@
     - href: develop/offline-file.md
     - href: develop/offline-network.md
     - href: develop/scripts.md
-    - href: develop/redis-notifications.md
     - href: develop/import-export.md
     - href: develop/moving-from-redis.md
+    - href: develop/redis-streams.md
+    - href: develop/redis-notifications.md
     - href: develop/redis-client-cache.md
     - href: develop/moving-from-riak.md
     - href: develop/moving-from-akka-distributeddata.md
