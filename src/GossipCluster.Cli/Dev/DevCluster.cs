@@ -97,6 +97,8 @@ internal sealed class DevCluster : IAsyncDisposable
             output.Dashboard = server.Dashboard;
             foreach (var node in _nodes) _ = node.WriteAsync(stop);
             output.Event("ready", "All nodes are ready.", _nodes);
+            if (_settings.RedisPort is { } redisPort)
+                output.Text($"Redis clients can use these ports: {string.Join(", ", Enumerable.Range(redisPort, _settings.NodeCount))}");
             output.Text($$"""
 
                 Open the dashboard to kill nodes and split the network:
