@@ -38,7 +38,8 @@ public sealed class TrackingOracleTests(RedisNode node)
         "SADD t1~ #; SUNIONSTORE t0~ t1~", "GEOADD g@ 1 2 m#",
     ];
 
-    private static readonly string[] AtomicReads = [.. Reads, "XLEN x@", "XREAD COUNT 1 STREAMS x@ x@ 0 0", "SORT_RO l@", "XPENDING x@ none"];
+    private static readonly string[] AtomicReads =
+        [.. Reads, "XLEN x@", "XREAD COUNT 1 STREAMS x@ x@ 0 0", "SORT_RO l@", "XPENDING x@ none"];
 
     private static readonly string[] AtomicWrites =
         [.. Writes, "RENAME s0~ s1~", "COPY l0~ l1~", "XADD x@ #-1 f v", "EVAL return(redis.call('INCR','s@')) 0"];
