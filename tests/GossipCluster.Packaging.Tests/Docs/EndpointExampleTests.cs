@@ -44,7 +44,7 @@ public sealed class EndpointExampleTests
         var keys = selected["ranges"]![0]!["documents"]!.AsArray().Select(document => (string?)document!["key"]);
         Assert.Equal(["job/1", "part/1"], keys.Order(StringComparer.Ordinal));
         var stored = await client.Documents.ReadAsync<JsonObject>("failed-changes", "ann/00000000000000a1", cancel: Cancel);
-        Assert.Equal("""{"error":"e","operations":"[]"}""", stored.Value?.ToJsonString());
+        Assert.Equal("""{"error":"e","mayStillArrive":false,"operations":"[]"}""", stored.Value?.ToJsonString());
     }
 
     private static async Task<JsonNode> SyncAsync(string node, int block, string request)
