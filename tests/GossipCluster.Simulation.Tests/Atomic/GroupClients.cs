@@ -41,7 +41,8 @@ internal sealed class GroupClients(Random random) : IDecidingClients
 
     public void CheckHistory(Simulation world)
     {
-        Decide(world, node => CreateGroup(world, node));
+        // The proposer may not have heard yet that the other nodes have room again.
+        Decide(world, node => CreateGroup(world, node), isDone: call => call.Seen is [_, "1"]);
         foreach (var consumer in Consumers) Decide(world, node => Send(world, node, $"last{_requests.Count}", Verb.History, consumer));
         var log = Decide(world, node => new BucketCall(world, "LRANGE log 0 -1").SendTo(node)).Seen[0].Split(' ');
         var answered = _requests.FindAll(request => request.Call.IsAnswered);
@@ -90,14 +91,14 @@ internal sealed class GroupClients(Random random) : IDecidingClients
         return call.SendTo(node);
     }
 
-    private BucketCall Decide(Simulation world, Func<SimNode, BucketCall> send)
+    private BucketCall Decide(Simulation world, Func<SimNode, BucketCall> send, Func<BucketCall, bool>? isDone = null)
     {
         var endsAt = world.Now + DecidingRun.RecoveryMax;
         while (true)
         {
             var call = send(PickNode(world)).Await();
             world.Advance(TimeSpan.FromMilliseconds(20));
-            if (call.IsAnswered) return call;
+            if (call.IsAnswered && isDone?.Invoke(call) != false) return call;
 
             Check.That(world.Now < endsAt, $"there are no faults, but {call} ends with {call.Reply}");
         }
