@@ -17,10 +17,11 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
     private readonly KeyProgress _exported = new("exported", progress);
     private readonly Dictionary<string, PropertySet> _bucketProps = new(StringComparer.Ordinal);
     private string? _consequence;
+    private string _advice = " Run it again.";
 
     /// <summary>What is done and what to do, if the run ends now; null before it has begun.</summary>
     public string? State =>
-        _consequence is null ? null : $"The export has stopped after {KeyProgress.KeysOf(_exported.Count)}. {_consequence} Run it again.";
+        _consequence is null ? null : $"The export has stopped after {KeyProgress.KeysOf(_exported.Count)}. {_consequence}{_advice}";
 
     /// <summary>Writes CSV if the name ends with .csv, otherwise JSON Lines. Returns the number of keys.</summary>
     public async Task<long> ToFileAsync(string path, CancellationToken cancel)
@@ -112,10 +113,19 @@ internal sealed class ExportRun(GossipClusterClient node, StoredType type, strin
         var keys = type.Atomic
             ? BucketsAsync(cancel).SelectMany(name => snapshots.ReadAsync(type, name, prefix, cancel))
             : ReadEachAsync(cancel);
-        await foreach (var key in keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)))
+        try
         {
-            write(WithSchema(key));
-            _exported.Add(1);
+            await foreach (var key in keys.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal)))
+            {
+                write(WithSchema(key));
+                _exported.Add(1);
+            }
+        }
+        catch (CommandException)
+        {
+            // A refused key would be refused again, and its error says what to do.
+            _advice = string.Empty;
+            throw;
         }
 
         return _exported.Count;

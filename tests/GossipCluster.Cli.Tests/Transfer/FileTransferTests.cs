@@ -196,6 +196,7 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
 
         var asCsv = await GossipCli.RunAsync(Node, ["export", "redis", "1", "--file", _scratch.PathOf("a.csv")], Cancel);
         Assert.True(asCsv.ExitCode == ExitCode.Failed && asCsv.Error.Contains("JSON Lines", StringComparison.Ordinal), asCsv.Error);
+        Assert.DoesNotContain("Run it again", asCsv.Error, StringComparison.Ordinal);
         Assert.DoesNotContain(_scratch.Names, name => name.StartsWith("a.csv", StringComparison.Ordinal));
     }
 
