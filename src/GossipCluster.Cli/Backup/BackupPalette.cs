@@ -111,6 +111,7 @@ internal static class BackupPalette
         var scope = new KeyScope(run.TextOf(Type)!, run.TextOf(Bucket)!, run.TextOf(Key), run.TextOf(Prefix));
         var keys = new ChosenKeys(folder, chain, scope) { RenewsIdentities = chosen.IsForeign ?? !run.Has(Replace) };
         await keys.VerifyAsync(cancel);
+        if (put is not null) await NewerRedisValues.RequireReadableAsync(run.Node, keys.ReadAsync(cancel), run.Output.Progress, cancel);
 
         var hasKeys = false;
         await foreach (var group in keys.ReadAsync(cancel).InGroupsAsync())

@@ -49,6 +49,7 @@ internal sealed class RestoreKeysRun(
         await RequireSameTypeAsync(cancel);
         _time = await ClusterTime.ReadAsync(node, progress, cancel);
         await Chosen.VerifyAsync(cancel);
+        await NewerRedisValues.RequireReadableAsync(node, Chosen.ReadAsync(cancel), progress, cancel);
         if (await BackupReader.CountTornAsync(folder, chain, cancel) is > 0 and var torn) progress(BackupHead.WarningFor(torn));
 
         var compared = new KeyProgress("compared", progress);

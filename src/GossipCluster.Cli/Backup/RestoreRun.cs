@@ -48,6 +48,7 @@ internal sealed class RestoreRun(GossipClusterClient node, BackupFolder folder, 
             .Select(partition => BackupReader.KeysOfAsync(folder, chain, partition.N, partition.Partition, cancel))
             .Select(keys => keys.Where(key => key.Name != RestoreTarget.Marker));
         await CheckTargetAsync();
+        await NewerRedisValues.RequireReadableAsync(node, partitions.ToAsyncEnumerable().SelectMany(keys => keys), progress, cancel);
         await LoadNotice.SendAsync(node, cancel);
         await target.ClaimAsync(cancel);
 
