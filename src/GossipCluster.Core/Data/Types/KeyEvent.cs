@@ -31,6 +31,6 @@ public interface IKeyEventSink
     /// <summary>True if this expiry is wanted, and this node has heard no report of it.</summary>
     bool Awaits(KeyEvent expiry);
 
-    /// <summary>A replica has given up an awaited expiry, because no majority confirmed it in time.</summary>
+    /// <summary>A replica has given up an awaited expiry, because no majority confirmed it in time, or too many waited.</summary>
     void CountDropped();
 }

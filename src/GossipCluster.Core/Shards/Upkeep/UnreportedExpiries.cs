@@ -40,6 +40,9 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
     // So many of the waiting expiries were found before the round began.
     private int _askedCount;
 
+    // So many did not fit into the queue since another node's last report. They can be lost if this node has to take over.
+    private int _overflowCount;
+
     public bool IsFull => _waiting.Count >= CountMax;
 
     public bool IsAsking => _round is not null;
@@ -75,7 +78,9 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
         DropFinished();
         _awaitedSince ??= FirstFoundAt;
         var isReporter = IsReporter;
-        while (!isReporter && _waiting.Count > CountMax) TakeFirst();
+        if (isReporter) CountOverflow();
+        else DropOverflow();
+
         if (!isReporter || _askedCount == 0 || _ringVersion != shard.View.Ring.Version) _round = null;
 
         while (isReporter && _waiting.Count > 0)
@@ -103,14 +108,31 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
         var keptFrom = hosted.Replica.Now() - KeyEnds.ReportTime;
         while (FirstFoundAt < keptFrom)
         {
-            if (NeedsReport(TakeFirst())) Sink.CountDropped();
+            if (!NeedsReport(TakeFirst())) continue;
+
+            Sink.CountDropped();
+            CountOverflow();
         }
 
         while (_waiting.TryPeek(out var first) && (!Sink.Awaits(first.Event) || hosted.Replica.Durable.TreeOf(first.Key).IsEmpty))
         {
             TakeFirst();
             _awaitedSince = null;
+            _overflowCount = 0;
         }
+    }
+
+    private void DropOverflow()
+    {
+        while (_waiting.Count > CountMax)
+        {
+            if (Sink.Awaits(TakeFirst().Event)) _overflowCount++;
+        }
+    }
+
+    private void CountOverflow()
+    {
+        for (; _overflowCount > 0; _overflowCount--) Sink.CountDropped();
     }
 
     private FoundExpiry TakeFirst()

@@ -156,6 +156,24 @@ public sealed class KeyEventTests : IKeyEventSink
         Assert.InRange(world.KeyCount(world[0]), 0, 1);
     }
 
+    [Slow]
+    [Fact]
+    public void A_primary_that_takes_over_counts_the_expiries_that_it_could_not_keep()
+    {
+        const int Count = 3000;
+        var world = Start();
+        var commands = string.Join("; ", Enumerable.Range(0, Count).Select(number => $"SET {number} v EX 2"));
+        Assert.True(new BucketCall(world.World, commands) { Name = "fill" }.SendTo(world[0]).Await().IsAnswered);
+        world.Settle();
+        _events.Clear();
+
+        world.Silence(world[0]);
+        world.Pass(15);
+
+        Assert.InRange(_events.Distinct().Count(), 2000, Count);
+        Assert.Equal(Count - 2000, _droppedCount);
+    }
+
     [Fact]
     public void Nodes_that_evict_the_same_key_report_equal_events()
     {
