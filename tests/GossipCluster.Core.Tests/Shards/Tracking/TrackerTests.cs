@@ -132,6 +132,19 @@ public sealed class TrackerTests
         Assert.Equal(expected, Take());
     }
 
+    [Theory]
+    [InlineData(500, false)]
+    [InlineData(501, true)]
+    public void A_thousand_clients_share_the_room_for_waiting_keys(int keyCount, bool losesEverything)
+    {
+        _tracker.Prefixes.Add(_client, "k");
+        for (var other = 1; other < 1000; other++) _tracker.Add(new TrackingClient());
+
+        for (var change = 2; change < keyCount + 2; change++) Feed($"k{change}", change, change);
+
+        Assert.Equal(losesEverything, Take() == Everything);
+    }
+
     [Fact]
     public void A_reply_without_a_footprint_invalidates_everything()
     {
