@@ -45,6 +45,9 @@ internal sealed class Headquarters : IAsyncDisposable
 
     public ByteRelay Proxy { get; }
 
+    /// <summary>The documents that tills get; null for all.</summary>
+    public OfflineSelection[]? Selections { get; set; }
+
     public Uplink Uplink => new(
         new Uri($"https://127.0.0.1:{_ports.First}"),
         new Uri($"http://127.0.0.1:{Proxy.Port}"),
@@ -111,7 +114,8 @@ internal sealed class Headquarters : IAsyncDisposable
 
     private OfflineAccess AccessOf(OfflineRequest request)
     {
-        return request.Bucket == request.UserName ? OfflineAccess.Write.Refusing(Note) : OfflineAccess.None;
+        var access = Selections is null ? OfflineAccess.Write : OfflineAccess.Write.Only(Selections);
+        return request.Bucket == request.UserName ? access.Refusing(Note) : OfflineAccess.None;
 
         string? Note(OfflineChange change)
         {

@@ -2,7 +2,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>The data of atomic buckets in a <see cref="Recording"/>. Unlike <see cref="SampleData"/>, one node cannot show it.</summary>
+/// <summary>Atomic buckets, bitmaps and places in a <see cref="Recording"/>. Reading them all needs a majority.</summary>
 internal static class AtomicSample
 {
     public const string FileName = "atomic.txt";
@@ -18,10 +18,25 @@ internal static class AtomicSample
         "RPUSH #:todo a b c; LMOVE #:todo #:doing LEFT RIGHT; LINSERT #:todo BEFORE c x",
         "XADD #:stream 1-1 job a; XADD #:stream 2-1 job b; XADD #:stream 3-1 job c; XDEL #:stream 3-1",
         "BLMOVE #:empty #:doing LEFT RIGHT 0.5",
+        "XGROUP CREATE #:jobs idle 0 MKSTREAM; XADD #:jobs 1-1 job a; XADD #:jobs 2-1 job b; XADD #:jobs 3-1 job c; XADD #:jobs 4-1 job d",
+        "XGROUP CREATE #:jobs workers 0; XREADGROUP GROUP workers ann COUNT 3 STREAMS #:jobs >; XACK #:jobs workers 1-1; XDEL #:jobs 1-1",
+        "XCLAIM #:jobs workers bob 0 3-1; XGROUP CREATECONSUMER #:jobs workers eve",
+        "SETBIT #:bits 20000000 1; BITFIELD #:bits INCRBY u16 4090 999",
+        "SELECT 3; SET #:bits abc; SETBIT #:bits 6 1; SETBIT #:bits 9000 1",
+        "SELECT 3; SETBIT #:cleared 5 1; DEL #:cleared; SETBIT #:cleared 1 1",
+        "SELECT 3; GEOADD #:bikes 13.405 52.52 b1 13.45 52.5 b2",
     ];
 
     private static readonly string[] Reads =
-        ["MGET #:ann #:bob", "LRANGE #:todo 0 -1; LRANGE #:doing 0 -1", "XRANGE #:stream - +"];
+    [
+        "MGET #:ann #:bob",
+        "LRANGE #:todo 0 -1; LRANGE #:doing 0 -1",
+        "XRANGE #:stream - +",
+        "XINFO STREAM #:jobs FULL",
+        "BITCOUNT #:bits; STRLEN #:bits; BITFIELD_RO #:bits GET u16 4090",
+        "SELECT 3; GETRANGE #:bits 0 2; BITPOS #:bits 1 3; GET #:cleared",
+        "SELECT 3; GEOSEARCH #:bikes FROMLONLAT 13.4 52.52 BYRADIUS 9 km ASC WITHDIST",
+    ];
 
     public static Task CreateTypeAsync(ClusterNode node) =>
         node.ChangeAsync(HttpMethod.Put, "/types/accounts", """{"props":{"datatype":"counter","atomic":true}}""");
@@ -49,6 +64,7 @@ internal static class AtomicSample
             foreach (var request in requests) lines.Add(request + Arrow + await AskAsync(node, request));
         }
 
+        foreach (var path in SearchSample.Reads) lines.Add(path + Arrow + await AskAsync(node, path));
         recording.Save(FileName, lines);
     }
 
@@ -69,6 +85,15 @@ internal static class AtomicSample
     {
         Assert.Equal("+OK; 3-2", await node.RedisAsync(CommandsOf(name, "XADD #:stream 3-* job d")));
         Assert.Equal("+OK; b", await node.RedisAsync(CommandsOf(name, "LMOVE #:todo #:doing LEFT RIGHT")));
+    }
+
+    /// <summary>A group delivers only the entry that it has not delivered, and a bit write keeps the recorded bits.</summary>
+    public static async Task AssertGroupsAndBitsGoOnAsync(ClusterNode node, string name)
+    {
+        var read = await node.RedisAsync(CommandsOf(name, "XREADGROUP GROUP workers eve STREAMS #:jobs >"));
+        Assert.Matches("^[^-]*4-1[^-]*$", read);
+        Assert.Equal("+OK; :3", await node.RedisAsync(CommandsOf(name, "XACK #:jobs workers 1-1 2-1 3-1 4-1")));
+        Assert.Equal("+OK; :0; :10", await node.RedisAsync(CommandsOf(name, "SETBIT #:bits 0 1; BITCOUNT #:bits")));
     }
 
     private static Task WaitForMajorityAsync(ClusterNode node) =>

@@ -1,5 +1,7 @@
+using System.Security.Cryptography;
 using GossipCluster.Client;
 using GossipCluster.EndToEnd.Tests.Offline;
+using GossipCluster.Extensions;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Offline;
 using GossipCluster.Till;
@@ -11,17 +13,29 @@ namespace GossipCluster.EndToEnd.Tests.Releases;
 /// Sale a is confirmed. Sale b has run, but its reply was lost, so only the mark keeps it from counting twice. Sale c was never sent.
 /// The creation of "taken" has failed.
 /// </remarks>
-internal static class DeviceSample
+internal sealed record DeviceSample(string FileName, string Shop)
 {
-    private const string FileName = "device.txt";
-    private const string Shop = "north";
     private const string AllSales = "a=1/1 b=1/10 c=1/100 taken=0/0 totals=3/111";
+
+    public static DeviceSample Plain { get; } = new("device.txt", "north");
+
+    /// <summary>Releases from 0.6 on have it.</summary>
+    public static DeviceSample EncryptedSelection { get; } = new("encrypted-device.txt", "south")
+    {
+        EncryptionKey = SHA256.HashData("recorded till"u8),
+        Selections = [.. "abct".Select(letter => OfflineSelection.OfKeyPrefix($"{letter}"))],
+    };
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    public static async Task SaveDeviceAsync(this Recording recording, ProcessCluster cluster)
+    private ReadOnlyMemory<byte>? EncryptionKey { get; init; }
+
+    private OfflineSelection[]? Selections { get; init; }
+
+    public async Task SaveAsync(Recording recording, ProcessCluster cluster)
     {
         await using var headquarters = await Headquarters.StartAsync(cluster, Cancel);
+        headquarters.Selections = Selections;
         using var http = headquarters.Uplink.ClientOf(Shop);
         await using (var copy = await OpenAsync(cluster, http))
         {
@@ -42,10 +56,11 @@ internal static class DeviceSample
     }
 
     /// <summary>Asserts that the file opens whole, and that each of its sales then counts once.</summary>
-    public static async Task AssertDeviceSyncsAsync(this Recording recording, ProcessCluster cluster)
+    public async Task AssertSyncsAsync(Recording recording, ProcessCluster cluster)
     {
         await File.WriteAllBytesAsync(PathOf(cluster), Convert.FromBase64String(recording.Lines(FileName).Single()), Cancel);
         await using var headquarters = await Headquarters.StartAsync(cluster, Cancel);
+        headquarters.Selections = Selections;
         using var http = headquarters.Uplink.ClientOf(Shop);
         await using var copy = await OpenAsync(cluster, http);
         var shop = Assert.Single(copy.Buckets);
@@ -59,7 +74,7 @@ internal static class DeviceSample
         Assert.Equal(AllSales, Tally.Describe(await headquarters.ReadAsync(Shop, Cancel)));
     }
 
-    private static async Task AssertRecordedStateAsync(OfflineBucket shop, Headquarters headquarters)
+    private async Task AssertRecordedStateAsync(OfflineBucket shop, Headquarters headquarters)
     {
         Assert.Equal(AllSales, Tally.Describe(shop.Entries<Tally>()));
         Assert.Equal(["b", "c"], shop.WaitingChanges().Select(change => change.Keys[0]));
@@ -67,8 +82,11 @@ internal static class DeviceSample
         Assert.Equal("a=1/1 b=1/10 taken=0/0 totals=2/11", Tally.Describe(await headquarters.ReadAsync(Shop, Cancel)));
     }
 
-    private static Task<OfflineCopy> OpenAsync(ProcessCluster cluster, HttpClient http) =>
-        OfflineCopy.OpenAsync(PathOf(cluster), http, new OfflineOptions { SyncsInBackground = false, DeviceName = "till" }, Cancel);
+    private Task<OfflineCopy> OpenAsync(ProcessCluster cluster, HttpClient http)
+    {
+        var options = new OfflineOptions { SyncsInBackground = false, DeviceName = "till", EncryptionKey = EncryptionKey };
+        return OfflineCopy.OpenAsync(PathOf(cluster), http, options, Cancel);
+    }
 
-    private static string PathOf(ProcessCluster cluster) => cluster[0].DataFolder + "-till.db";
+    private string PathOf(ProcessCluster cluster) => $"{cluster[0].DataFolder}-{Shop}.db";
 }

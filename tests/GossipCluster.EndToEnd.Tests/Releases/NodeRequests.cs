@@ -16,6 +16,10 @@ internal static class NodeRequests
     public static Task<NodeReply> GetAsync(this ClusterNode node, string path, string? token = null) =>
         SendAsync(node, HttpMethod.Get, path, json: null, token ?? node.Token, id: null);
 
+    /// <summary>Sends a write that may be refused.</summary>
+    public static Task<NodeReply> PutAsync(this ClusterNode node, string path, string json) =>
+        SendAsync(node, HttpMethod.Put, path, json, node.Token, id: null);
+
     /// <summary>Sends a request that must succeed, and returns the body of the answer.</summary>
     public static async Task<string> ChangeAsync(this ClusterNode node, HttpMethod method, string path, string? json, Guid? id = null)
     {

@@ -46,17 +46,12 @@ public sealed class ReleaseRecorder : ClusterTest
         var taps = await Task.WhenAll(cluster.Select(node => TapAsync(IPEndPoint.Parse(node.Remote), secret)));
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         var (data, backups) = (new SampleData(cluster, hasRedis: true, hasDecisions: true), cluster[0].DataFolder + "-backups");
-        await data.CreateTypesAsync();
-        await AtomicSample.CreateTypeAsync(cluster[0]);
-        await DocumentSample.CreateTypesAsync(cluster[0]);
-        await cluster[0].ChangeAsync(HttpMethod.Put, "/cluster/homes/strict", """{"region":"eu"}""");
+        await ConfigureAsync(cluster[0], data);
 
         // The early writes end in snapshots and in a full backup.
-        await data.WriteAsync("early");
-        await AtomicSample.WriteAsync(cluster, "early");
-        await DocumentSample.WriteAsync(cluster, "early");
-        await DocumentSample.EditElementsAsync(cluster, "early");
-        await recording.SaveDeviceAsync(cluster);
+        await WriteAsync(cluster, data, "early");
+        await DeviceSample.Plain.SaveAsync(recording, cluster);
+        await DeviceSample.EncryptedSelection.SaveAsync(recording, cluster);
         await recording.SaveTokensAsync(cluster[0]);
         await CauseMessagesAsync(cluster);
         await BackUpAsync(cluster, backups);
@@ -65,10 +60,7 @@ public sealed class ReleaseRecorder : ClusterTest
         environment.Remove(TailBytesMax);
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
         await StartAgainAsync(cluster);
-        await data.WriteAsync("late");
-        await AtomicSample.WriteAsync(cluster, "late");
-        await DocumentSample.WriteAsync(cluster, "late");
-        await DocumentSample.EditElementsAsync(cluster, "late");
+        await WriteAsync(cluster, data, "late");
         await data.DeleteAsync();
         await BackUpAsync(cluster, backups);
         await BackUpAsync(cluster, [$"{backups}-encrypted", .. recording.EncryptionArguments()]);
@@ -100,6 +92,25 @@ public sealed class ReleaseRecorder : ClusterTest
         SaveFrames(recording);
     }
 
+    private static async Task ConfigureAsync(ClusterNode node, SampleData data)
+    {
+        await data.CreateTypesAsync();
+        await AtomicSample.CreateTypeAsync(node);
+        await DocumentSample.CreateTypesAsync(node);
+        await SearchSample.CreateTypeAsync(node);
+        await node.ChangeAsync(HttpMethod.Put, "/cluster/homes/strict", """{"region":"eu"}""");
+        Assert.Equal("+OK", await node.RedisAsync("CONFIG SET notify-keyspace-events Egx"));
+    }
+
+    private static async Task WriteAsync(ProcessCluster cluster, SampleData data, string name)
+    {
+        await data.WriteAsync(name);
+        await AtomicSample.WriteAsync(cluster, name);
+        await DocumentSample.WriteAsync(cluster, name);
+        await DocumentSample.EditElementsAsync(cluster, name);
+        await SearchSample.JoinAsync(cluster[1], name);
+    }
+
     /// <summary>Makes the nodes send rare kinds of message: for a watcher, forwarded writes, a listing, a sync and an audit.</summary>
     private static async Task CauseMessagesAsync(ProcessCluster cluster)
     {
@@ -109,6 +120,7 @@ public sealed class ReleaseRecorder : ClusterTest
         foreach (var node in cluster)
         {
             foreach (var key in "abc") await node.ChangeAsync(HttpMethod.Post, $"/types/single/buckets/b/datatypes/{key}", "1");
+            await node.RedisAsync("CLIENT TRACKING ON; SELECT 17; SET tracked 1; GET tracked; DEL tracked");
         }
 
         await Healing.IncrementAsync(cluster[0], 2, 20, Cancel);

@@ -10,7 +10,7 @@ using GossipCluster.Node.Settings;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>This version reads the data of each release, and the messages of the latest one.</summary>
+/// <summary>This version reads the data of each release, and the messages of the last two.</summary>
 public sealed class ReleaseSpec : ClusterTest
 {
     /// <summary>The first format. Its data is promised to open, but not its contexts.</summary>
@@ -19,7 +19,8 @@ public sealed class ReleaseSpec : ClusterTest
     /// <summary>Release 0.3, cab719bd, has the same formats and capabilities as this recording.</summary>
     private const string WithRegions = "2d8c811";
 
-    private const string Latest = "0.5";
+    private const string Previous = "0.5";
+    private const string Latest = "0.6";
 
     private const string DecidingRead = "/types/sets/buckets/b/datatypes/early?r=decide";
 
@@ -27,15 +28,17 @@ public sealed class ReleaseSpec : ClusterTest
 
     private PostgresDatabase? _database;
 
-    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, "0.4", Latest];
+    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, "0.4", Previous, Latest];
 
-    public static TheoryData<string> ReleasesBeforeLatest => [First, "0.1", "3072a2a", WithRegions, "0.4"];
+    public static TheoryData<string> ReleasesBeforePrevious => [First, "0.1", "3072a2a", WithRegions, "0.4"];
 
-    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, "0.4", Latest];
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, "0.4", Previous, Latest];
 
-    [Fact]
-    public void The_messages_of_the_latest_release_can_be_read() => Assert.All(
-        File.ReadLines(Recording.Of(Latest).PathOf("frames.txt")).Select(line => line.Split(' ')),
+    [Theory]
+    [InlineData(Previous)]
+    [InlineData(Latest)]
+    public void Its_messages_can_be_read(string release) => Assert.All(
+        File.ReadLines(Recording.Of(release).PathOf("frames.txt")).Select(line => line.Split(' ')),
         row => Assert.Equal(row[0].Split(','), RecordedFrame.KindsIn(Convert.FromHexString(row[1]))));
 
     /// <summary>When a node writes snapshots depends on timing, so a recording could lack them.</summary>
@@ -76,6 +79,7 @@ public sealed class ReleaseSpec : ClusterTest
     [Theory]
     [InlineData("0.4")]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public async Task Its_atomic_buckets_open_whole(string release)
     {
         var recording = Recording.Of(release);
@@ -88,10 +92,17 @@ public sealed class ReleaseSpec : ClusterTest
         await recording.AssertAtomicAnswersAsync(cluster[0]);
         await AtomicSample.AssertWritesBuildOnTheDataAsync(cluster[1], "early");
         await AtomicSample.AssertWritesBuildOnTheDataAsync(cluster[1], "late");
+        if (Version.Parse(release) < new Version(0, 6)) return;
+
+        await AtomicSample.AssertGroupsAndBitsGoOnAsync(cluster[1], "early");
+        await AtomicSample.AssertGroupsAndBitsGoOnAsync(cluster[1], "late");
+        await SearchSample.AssertWritesBuildOnTheDataAsync(cluster[1]);
+        Assert.Contains("gxE", await cluster[1].RedisAsync("CONFIG GET notify-keyspace-events"), StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public async Task The_file_of_its_device_opens_whole_and_each_change_counts_once(string release)
     {
         TakesLong(inEveryFifth: true);
@@ -101,7 +112,8 @@ public sealed class ReleaseSpec : ClusterTest
         foreach (var node in cluster) await RestoreAsync(recording, node);
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
 
-        await recording.AssertDeviceSyncsAsync(cluster);
+        await DeviceSample.Plain.AssertSyncsAsync(recording, cluster);
+        if (Version.Parse(release) >= new Version(0, 6)) await DeviceSample.EncryptedSelection.AssertSyncsAsync(recording, cluster);
     }
 
     [Fact]
@@ -119,7 +131,7 @@ public sealed class ReleaseSpec : ClusterTest
     }
 
     [Theory]
-    [MemberData(nameof(ReleasesBeforeLatest))]
+    [MemberData(nameof(ReleasesBeforePrevious))]
     public async Task Its_cluster_starts_after_a_stop_of_all_nodes_and_decides(string release)
     {
         TakesLong(inEveryFifth: release == WithRegions);
@@ -197,6 +209,7 @@ public sealed class ReleaseSpec : ClusterTest
 
     [Theory]
     [InlineData("0.5")]
+    [InlineData("0.6")]
     public async Task Its_encrypted_backup_is_restored_whole(string release)
     {
         TakesLong();
@@ -206,10 +219,10 @@ public sealed class ReleaseSpec : ClusterTest
 
     /// <summary>This version plays the release: it uses only the capabilities that the release had.</summary>
     [Fact]
-    public async Task A_cluster_of_the_latest_release_is_upgraded_node_by_node_under_load()
+    public async Task A_cluster_of_the_previous_release_is_upgraded_node_by_node_under_load()
     {
         TakesLong(inEveryFifth: true);
-        var recording = Recording.Of(Latest);
+        var recording = Recording.Of(Previous);
         var newer = string.Join(',', Capabilities.All.ToNames().Except(recording.Lines("capabilities.txt")));
         Dictionary<string, string> asOld = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = newer };
         HashSet<string> old = ["n1", "n2", "n3"];
