@@ -7,7 +7,7 @@ using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>Keeps bitmaps and consumer groups away from nodes of 0.5, which would ignore them in reads and discard them in writes.</summary>
+/// <summary>Keeps bitmaps and consumer groups away from nodes of 0.5, whose reads ignore them and whose writes discard them.</summary>
 internal static class NewerRedisValues
 {
     private static readonly Form[] Forms =
