@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
-using GossipCluster.Commands.Nodes;
 using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Cli.Backup;
