@@ -52,6 +52,8 @@ internal sealed partial class Candidate : IAsyncDisposable
     {
         const int Step = 2;
         await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), cancel);
+        if (workload.Command == "GET") await AddRedisKeysAsync();
+
         var watch = Stopwatch.StartNew();
         List<(double Rate, double Until)> steps = [];
         while (watch.Elapsed.TotalSeconds is var start && start < seconds)
@@ -72,7 +74,7 @@ internal sealed partial class Candidate : IAsyncDisposable
         await Console.Error.WriteLineAsync($"Warming up {Name}, processes {string.Join(',', _cluster.Select(node => node.ProcessId))}");
         await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), cancel);
         await AddKeysAsync(0, _keys, cancel);
-        if (workloads.Any(one => one.Command is not null)) await new RedisLoad(_cluster[0].RedisPort, 1, _keys, Wait: null).FillAsync();
+        if (workloads.Any(one => one.Command is not null)) await AddRedisKeysAsync();
         foreach (var workload in workloads.Where(one => one.Connections > 1))
         {
             for (int round = 0, quiet = 0; round < WarmUpRoundsMax && quiet < 2; round++)
@@ -177,6 +179,8 @@ internal sealed partial class Candidate : IAsyncDisposable
             return latencies;
         }));
     }
+
+    private Task AddRedisKeysAsync() => new RedisLoad(_cluster[0].RedisPort, 1, _keys, Wait: null).FillAsync();
 
     private Task AddKeysAsync(int first, int count, CancellationToken cancel) => Parallel.ForAsync(
         first / FillBatch, (first + count) / FillBatch, new ParallelOptions { MaxDegreeOfParallelism = 6, CancellationToken = cancel },
