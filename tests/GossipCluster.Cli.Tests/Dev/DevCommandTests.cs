@@ -154,6 +154,19 @@ public sealed class DevCommandTests : IDisposable
     }
 
     [Fact]
+    public async Task The_ports_for_Redis_clients_are_shown()
+    {
+        using var redis = PortRange.Take();
+        using var dev = new GossipProcess([.. Arguments("text"), "--nodes", "2", "--redis-port", $"{redis.First}"]);
+
+        var shown = await LineAsync(dev, line => line.StartsWith("Redis clients", StringComparison.Ordinal));
+
+        Assert.EndsWith($": {redis.First}, {redis.First + 1}", shown, StringComparison.Ordinal);
+        Platform.Terminate(dev.Id);
+        await dev.EndAsync(Cancel);
+    }
+
+    [Fact]
     public async Task The_recommended_command_restarts_the_node()
     {
         const string Hint = "To start it again, run in another terminal: ";

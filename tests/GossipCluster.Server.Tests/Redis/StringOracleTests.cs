@@ -103,6 +103,16 @@ public sealed class StringOracleTests(RedisNode node)
     }
 
     [Fact]
+    public async Task Only_an_atomic_database_runs_LCS_in_a_transaction()
+    {
+        const string Commands = "MSET a cart b chart; MULTI; LCS a b; EXEC";
+        using var client = await node.EmptyAsync();
+
+        Assert.Matches("; -ERR LCS is refused in a transaction.*; -EXECABORT ", await client.RunAsync(Commands));
+        Assert.EndsWith("; *[cart]", await client.RunAsync($"SELECT {Twins.Atomic}; {Commands}"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task The_work_of_LCS_counts_towards_the_limit_of_a_script()
     {
         using var client = await node.EmptyAtomicAsync();
