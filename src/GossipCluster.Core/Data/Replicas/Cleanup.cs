@@ -162,7 +162,7 @@ internal sealed class Cleanup(
         if (Ends.ExpiryOf(key, tree, now) is { } expiry) found?.Add(new FoundExpiry(key, expiry, now));
     }
 
-    /// <summary>When a key ends, or earlier if a part of it does; 0 if it has no value.</summary>
+    /// <summary>When a key ends, or earlier if one of its covers does; 0 if it has no value.</summary>
     private long NextEndOf(ItemTree tree, long now) => tree.CanExpire && KeyNotes.Of(tree, durable.Table, now) is { } notes
         ? Math.Min(ValueReader.EndOf(tree, notes), notes.Covers?.NextEnd ?? Lifespan.Never)
         : Lifespan.Never;
@@ -175,9 +175,13 @@ internal sealed class Cleanup(
         var tree = writes.Start(key);
         if (tree.IsEmpty || Aliases.IsAllOf(tree)) return default;
         var isUndamaged = deletes && TypeDefinition.Of(tree.Type).Sweeper is not null ? DamageCheckOf(key, slicer) : null;
-        var isOpen = await settled.Delete(tree, time(), isUndamaged, slicer) || (!deletes && !writes.IsDeltaEmpty);
+        var (isOpen, firstEnd) = await settled.Delete(tree, time(), isUndamaged, slicer);
+        isOpen |= !deletes && !writes.IsDeltaEmpty;
         if (isOpen) queues.AddWithNotes(key);
         else if (writes.IsDeltaEmpty && tree.CanExpire) durable.Keys.LookAgainAt(key, NextEndOf(tree, time()));
+
+        // A write that has survived a concurrent delete keeps its own expiry, which no record of the key shows.
+        if (firstEnd < durable.Keys.EndOf(key)) Expiring.Add(key, firstEnd);
         return (deletes ? await writes.End(key, tree, slicer) : null, isOpen);
     }
 }

@@ -61,13 +61,14 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
     /// <param name="isUndamaged">Is asked before leftovers are swept, because damage can cause them too. Null keeps them.</param>
     /// <param name="slicer">Pauses inside a large key. The caller must not change <see cref="UpTo"/>, <see cref="ExpiredUpTo"/> or <see cref="CompleteSince"/> during a pause.</param>
-    /// <returns>True if something must be kept for now.</returns>
-    public async Sliced<bool> Delete(ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
+    /// <returns>Whether something must be kept for now, and when the first visible item with a lifespan expires.</returns>
+    public async Sliced<(bool IsOpen, long FirstEnd)> Delete(ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
         var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, slicer);
         var (isOpen, hasValue, isWhole, left) = (keepsDots, false, true, default(DotBitmap));
         SortedSet<UInt128>? repeatable = null;
+        var firstEnd = Lifespan.Never;
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
@@ -88,6 +89,8 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 var hasExpired = !isNote && notes?.HasExpired(item) == true;
                 var id = WriteId.Of(item.Path, item.Payload);
                 var isRemoved = notes is not null && (isNote ? notes.Has(item) : notes.IsRemoved(item));
+                var isVisible = ItemPath.IsOfValue(item.Path) && !isNote && !hasExpired && !isRemoved;
+                if (isVisible && item.HasLifespan) firstEnd = Math.Min(firstEnd, notes!.NextEndOf(item));
 
                 // Without a value, the record of when the key exists serves nobody, once everything has arrived that could belong to it.
                 var isAlone = ItemPath.IsAboutExpiry(item.Path) && !hasValue;
@@ -123,7 +126,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 
         if (left is not null) await Supersede(tree, left, isWhole, slicer);
         if (repeatable is not null) NoteRemoved(tree.RootByte, repeatable);
-        return isOpen || repeatable is not null;
+        return (isOpen || repeatable is not null, firstEnd);
     }
 
     /// <summary>Supersedes the value of a key and its records. Adds no note about their ids: notes would fill the memory.</summary>

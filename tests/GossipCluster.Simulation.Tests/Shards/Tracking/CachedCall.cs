@@ -39,7 +39,8 @@ internal sealed class CachedCall(Simulation world, string pipeline) : IReply<Wri
             request.Footprint = replies.Footprint!;
             foreach (var (place, reply) in replies.Items.Index())
             {
-                if (_commands[place] is ["GET", var key] && reply is not RedisReply.Failure) cache.Values[key] = new(TextOf(reply));
+                if (_commands[place] is ["GET" or "SCARD", var key] && reply is not RedisReply.Failure)
+                    cache.Values[key] = new(TextOf(reply));
                 node.Tracker.Answer(request, place, isCached: true, world.Now);
                 node.Deliver();
             }
@@ -55,7 +56,7 @@ internal sealed class CachedCall(Simulation world, string pipeline) : IReply<Wri
     public CachedCall SendTo(SimNode node)
     {
         var isAtomic = world.Plan.HasAtomicBucket;
-        var onlyReads = Array.TrueForAll(_commands, words => words[0] == "GET");
+        var onlyReads = Array.TrueForAll(_commands, words => words[0] is "GET" or "SCARD");
         var sent = _commands.Select(words => Operation.Utf8(isAtomic ? words : [words[0], .. words[2..]]));
         Operation run = isAtomic
             ? new RunInBucket([.. sent], Seed: 1, IsTransaction: false) { OnlyReads = onlyReads, WantsFootprint = true }

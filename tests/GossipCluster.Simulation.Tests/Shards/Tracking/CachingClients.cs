@@ -6,7 +6,7 @@ namespace GossipCluster.Simulation.Tests.Shards.Tracking;
 
 /// <summary>Clients on all nodes that cache what they read. In the end, each cached reply must be that of a new read.</summary>
 /// <remarks>A later write or gap would hide a stale reply. So each key is used only briefly, and the faults end at any time.</remarks>
-internal sealed class CachingClients(Random random, TrackingRules rules) : IDecidingClients
+internal sealed class CachingClients(Random random, TrackingRules rules, bool usesSets = false) : IDecidingClients
 {
     public const string Stale = "a cache is stale";
 
@@ -21,6 +21,10 @@ internal sealed class CachingClients(Random random, TrackingRules rules) : IDeci
 
     private static readonly string[] AtomicWrites = [.. Writes, "RENAME @ %", "RENAME % @", "GET %; RENAME @ %; GET @", "MSET @ # % #"];
 
+    // Members that are added beside a delete or a renewal can expire before the rest of their set.
+    private static readonly string[] SetWrites =
+        ["SADD @ #", "SADD @ #", "SADD @ #; EXPIRE @ 1", "SADD @ #; EXPIRE @ 20", "EXPIRE @ 10", "PERSIST @", "DEL @", "DEL @; SADD @ #"];
+
     private readonly List<TrackingNode> _nodes = [];
     private readonly int _stepsMax = random.Next(6, 60);
     private int _steps;
@@ -28,6 +32,8 @@ internal sealed class CachingClients(Random random, TrackingRules rules) : IDeci
     public TimeSpan SkewMax => TimeSpan.FromSeconds(2);
 
     public bool AreDone => _steps >= _stepsMax;
+
+    private string ReadCommand => usesSets ? "SCARD" : "GET";
 
     public SimPlan Adapt(SimPlan plan) => plan with { HasAtomicBucket = random.Next(3) == 0, EventsMax = 2_000_000 };
 
@@ -40,20 +46,20 @@ internal sealed class CachingClients(Random random, TrackingRules rules) : IDeci
             _nodes.Add(new TrackingNode(world, node, new Tracker(bytesMax: Pick([3000, 1 << 20, 1 << 20])) { Rules = rules }));
         if (_nodes.Count == 0) return;
 
-        var key = _steps / 3;
-        var write = Pick(world.Plan.HasAtomicBucket ? AtomicWrites : Writes)
+        var key = _steps / (usesSets ? 8 : 3);
+        var write = Pick(usesSets ? SetWrites : world.Plan.HasAtomicBucket ? AtomicWrites : Writes)
             .Replace("@", $"k{key}", StringComparison.Ordinal)
             .Replace("%", $"k{key + 1}", StringComparison.Ordinal)
             .Replace("#", value, StringComparison.Ordinal);
         SendByAny(world, write);
-        for (var read = 0; read < 5; read++) SendByAny(world, $"GET k{key - random.Next(2)}");
-        SendByAny(world, $"GET k{random.Next(key + 1)}");
+        for (var read = 0; read < 5; read++) SendByAny(world, $"{ReadCommand} k{key - random.Next(2)}");
+        SendByAny(world, $"{ReadCommand} k{random.Next(key + 1)}");
     }
 
     public void CheckHistory(Simulation world)
     {
         // All replies arrive, and all keys with a time to live expire on every clock.
-        world.Advance(SkewMax + TimeSpan.FromSeconds(1));
+        world.Advance(SkewMax + TimeSpan.FromSeconds(usesSets ? 25 : 1));
         var cached = _nodes.Where(node => node.IsConnected)
             .SelectMany(node => node.Caches.SelectMany(cache => cache.Values.Keys.Select(key => (node.Node, Cache: cache, Key: key))))
             .ToLookup(entry => entry.Key, StringComparer.Ordinal);
@@ -69,12 +75,12 @@ internal sealed class CachingClients(Random random, TrackingRules rules) : IDeci
         }
     }
 
-    private static string Read(Simulation world, string key)
+    private string Read(Simulation world, string key)
     {
         var primary = world.Nodes.First(node => node.Protocols[0].IsPrimary);
         for (var until = world.Now + DecidingRun.RecoveryMax; ; world.Advance(TimeSpan.FromMilliseconds(100)))
         {
-            var read = new CachedCall(world, $"GET {key}") { R = world.Plan.W }.SendTo(primary);
+            var read = new CachedCall(world, $"{ReadCommand} {key}") { R = world.Plan.W }.SendTo(primary);
             world.AdvanceUntil(() => read.Reply is not null);
             if (read.Text is { } text) return text;
 

@@ -19,6 +19,11 @@ public sealed class TrackingTests
         countDefault: 60, [CachingClients.AreCurrent, CachingClients.SeeOwnWrites],
         (seed, trace) => RunOf(seed, TrackingRules.Standard, trace));
 
+    [Fact]
+    public void No_cache_of_expiring_sets_stays_stale_after_the_faults() => Seeds.Run(
+        countDefault: 60, [CachingClients.AreCurrent],
+        (seed, trace) => new DecidingRun(seed, random => new CachingClients(random, TrackingRules.Standard, usesSets: true), trace: trace));
+
     [Theory]
     [InlineData(nameof(TrackingRules.ChecksLag), 1)]
     [InlineData(nameof(TrackingRules.ChecksOvertaking), 1)]
@@ -117,6 +122,41 @@ public sealed class TrackingTests
         story.Pass(2.5);
 
         Assert.Equal(staleCount, node.Caches[0].Values.Count);
+    }
+
+    [Theory]
+    [InlineData(true, 0)]
+    [InlineData(false, 10)]
+    public void The_expiry_of_a_write_that_survived_a_delete_is_invalidated_by_its_timer_or_its_cleanup(bool timesExpiry, int delay)
+    {
+        var story = new Scenario(nodes: 3, hasRealTimes: true);
+        var node = Caching(story, story[0], new TrackingRules { TimesExpiry = timesExpiry });
+
+        // The replicas check the key at its first expiry, and must then find the later one.
+        new CachedCall(story.World, "SADD k old; EXPIRE k 10").SendTo(story[0]);
+        story.Pass(1);
+        new CachedCall(story.World, "EXPIRE k 60").SendTo(story[0]);
+        story.Pass(1);
+        story.Unheard(() =>
+        {
+            foreach (var (writer, command) in new[] { (0, "SADD k late"), (1, "DEL k"), (1, "SADD k new") })
+            {
+                new CachedCall(story.World, command) { W = 1 }.SendTo(story[writer]);
+                story.Pass(0.01);
+            }
+        });
+        foreach (var (asker, peer) in new[] { (0, 1), (1, 0), (2, 0) }) story.Sync(story[asker], story[peer]);
+        story.Pass(49);
+        new CachedCall(story.World, "SCARD k").SendFor(node, node.Caches[0]);
+        story.Pass(1);
+        Assert.Equal("2", node.Caches[0].Values["k"].Text);
+
+        story.Pass(9 + delay);
+
+        var read = new CachedCall(story.World, "SCARD k").SendTo(story[0]);
+        story.Settle();
+        Assert.Equal("1", read.Text);
+        Assert.Empty(node.Caches[0].Values);
     }
 
     /// <summary>The feed follows the first node. Its client has read a write that only the second node has.</summary>

@@ -24,6 +24,9 @@ public readonly record struct ChangedKey(Key Key, DotSet Dots);
 public sealed record Footprint(
     DotSet Clock, IReadOnlyList<ReadKey> Reads, IReadOnlyList<ChangedKey> Changes, bool HasForeignChanges = false, bool IsKnown = true)
 {
+    // A read of one member must not walk a large key. If a later item expires early, the feed reports its cleanup.
+    private const int TimedItemsMax = 128;
+
     /// <summary>The request may have read and changed any key.</summary>
     public static readonly Footprint Unknown = new(DotSet.Empty, [], [], IsKnown: false);
 
@@ -50,6 +53,13 @@ public sealed record Footprint(
         if (tree.IsEmpty || !tree.CanExpire || KeyNotes.Of(tree, table, now) is not { } notes) return 0;
 
         var end = Math.Min(ValueReader.EndOf(tree, notes), notes.Covers?.NextEnd ?? Lifespan.Never);
+        var items = tree.GetEnumerator();
+        for (var count = 0; count < TimedItemsMax && items.MoveNext() && ItemPath.IsOfValue(items.Current.Path); count++)
+        {
+            var ownEnd = notes.EndOf(items.Current);
+            if (ownEnd > now) end = Math.Min(end, ownEnd);
+        }
+
         return end is > 0 and < Lifespan.Never ? Math.Max(1, end - now) : 0;
     }
 

@@ -14,7 +14,9 @@ public sealed class FootprintTests
         var (a, b) = (New(0), New(1));
         a.Run("SADD x");
         a.Run("PEXPIRE 1000");
-        b.Run("SADD y");
+
+        // By the fast clock of b, the first key has ended. So this write does not keep x alive.
+        b.Run("SADD y", at: 1500);
         Sync(a, b);
         var read = RedisKey.Parse("SMEMBERS") with { OnlyReads = true, WantsFootprint = true };
 
