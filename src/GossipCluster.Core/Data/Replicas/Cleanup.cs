@@ -126,6 +126,7 @@ internal sealed class Cleanup(
         var end = ValueReader.EndOf(tree, durable.Table, time());
         var eviction = Ends.EvictionOf(key, tree, time());
         if (!tree.IsEmpty && end <= due) await settled.Evict(tree, slicer);
+        var endsInParts = end > due && await HasItemEndingBefore(end, tree, slicer);
         var delta = await writes.End(key, tree, slicer);
 
         // Only now, because the work may be aborted during a pause.
@@ -133,7 +134,9 @@ internal sealed class Cleanup(
         Expiring.Remove(key);
         if (end > due) durable.Keys.LookAgainAt(key, end);
         var rest = pending.TreeOf(key);
-        if (!rest.IsEmpty && due <= time()) queues.AddWithNotes(key);
+
+        // The end of a part returns to the order with the next round. Until then, eviction can go on to the other keys.
+        if (endsInParts || (!rest.IsEmpty && due <= time())) queues.AddWithNotes(key);
         var freed = KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, rest);
         return (delta, delta is null ? 0 : Math.Min(freed, durable.Keys.PackedBytesOf(key) ?? freed), eviction);
     }
@@ -166,6 +169,22 @@ internal sealed class Cleanup(
     private long NextEndOf(ItemTree tree, long now) => tree.CanExpire && KeyNotes.Of(tree, durable.Table, now) is { } notes
         ? Math.Min(ValueReader.EndOf(tree, notes), notes.Covers?.NextEnd ?? Lifespan.Never)
         : Lifespan.Never;
+
+    private async Sliced<bool> HasItemEndingBefore(long end, ItemTree tree, Slicer slicer)
+    {
+        if (KeyNotes.Of(tree, durable.Table, time()) is not { } notes) return false;
+        foreach (var slice in tree.Slices(slicer.SliceBytes))
+        {
+            foreach (ref readonly var item in slice)
+            {
+                if (ItemPath.IsOfValue(item.Path) && notes.EndOf(item) < end) return true;
+            }
+
+            await slicer.Visit(slice.ByteCount);
+        }
+
+        return false;
+    }
 
     private Func<Sliced<bool>> DamageCheckOf(Key key, Slicer slicer) => () => views.IsUndamaged(key, slicer);
 

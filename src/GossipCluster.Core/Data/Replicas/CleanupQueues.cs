@@ -62,6 +62,7 @@ internal sealed class CleanupQueues
         }
 
         NoteKey(key, tree);
+        if (!tree.IsEmpty && LeavesSurvivors(edits, tree)) AddWithNotes(key);
         if (edits is [var first, ..] && SweeperOf(first.Path.Span[0])?.AreLeftBy(edits, tree) == true) AddWithNotes(key);
     }
 
@@ -98,6 +99,31 @@ internal sealed class CleanupQueues
         _withNotes.Clear();
         _notesToCheck.Clear();
         Ended.Clear();
+    }
+
+    /// <summary>True if a record of the key's expiry is dropped, not renewed, and older values stay. They may end earlier.</summary>
+    private static bool LeavesSurvivors(ReadOnlySpan<ItemEdit> edits, ItemTree tree)
+    {
+        var droppedFrom = long.MaxValue;
+        var addedFrom = long.MaxValue;
+        var newValues = 0;
+        foreach (ref readonly var edit in edits)
+        {
+            var path = edit.Path.Span;
+            if (edit.IsAdd && ItemPath.IsOfValue(path)) newValues++;
+            if (path is not [_, ItemPath.Life]) continue;
+
+            var from = Lifespan.Read(edit.Payload.Span).From;
+            if (edit.IsAdd) addedFrom = Math.Min(addedFrom, from);
+            else droppedFrom = Math.Min(droppedFrom, from);
+        }
+
+        if (addedFrom <= droppedFrom) return false;
+
+        var values = 0;
+        var items = tree.GetEnumerator();
+        while (values <= newValues && items.MoveNext() && ItemPath.IsOfValue(items.Current.Path)) values++;
+        return values > newValues;
     }
 
     private static ISweeper? SweeperOf(byte root) => TypeDefinition.Of(ItemPath.TypeOf(root)).Sweeper;
