@@ -12,6 +12,9 @@ internal sealed class AuditViews(DurableState durable)
 
     private readonly List<AuditView> _views = [];
 
+    /// <summary>How often an open view has kept <see cref="IsUndamaged"/> from checking.</summary>
+    public long PostponedCheckCount { get; private set; }
+
     /// <summary>Creates a view of the durable state; null if there are too many. The caller must <see cref="Release"/> it.</summary>
     /// <param name="visit">Receives each key with its items when the view reads them. A large key comes in several calls.</param>
     public AuditView? Open(Action<Key, ItemTree>? visit = null)
@@ -45,7 +48,11 @@ internal sealed class AuditViews(DurableState durable)
     /// <remarks>That is unknown during an audit, which corrects the hash tree before it repairs the items.</remarks>
     public async Sliced<bool> IsUndamaged(Key key, Slicer slicer)
     {
-        if (_views.Count > 0) return false;
+        if (_views.Count > 0)
+        {
+            PostponedCheckCount++;
+            return false;
+        }
 
         var leaf = MerkleTree.LeafOf(key.Hash);
         var drift = durable.HashTree.Leaves[leaf];

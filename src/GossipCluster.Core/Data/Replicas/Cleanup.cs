@@ -193,8 +193,8 @@ internal sealed class Cleanup(
     {
         var tree = writes.Start(key);
         if (tree.IsEmpty || Aliases.IsAllOf(tree)) return default;
-        var isUndamaged = deletes && TypeDefinition.Of(tree.Type).Sweeper is not null ? DamageCheckOf(key, slicer) : null;
-        var (isOpen, firstEnd) = await settled.Delete(tree, time(), isUndamaged, slicer);
+        var isUndamaged = deletes ? DamageCheckOf(key, slicer) : null;
+        var (isOpen, firstEnd) = await settled.Delete(key, tree, time(), isUndamaged, slicer);
         isOpen |= !deletes && !writes.IsDeltaEmpty;
         if (isOpen) queues.AddWithNotes(key);
         else if (writes.IsDeltaEmpty && tree.CanExpire) durable.Keys.LookAgainAt(key, NextEndOf(tree, time()));

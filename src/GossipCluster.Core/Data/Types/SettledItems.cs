@@ -1,3 +1,4 @@
+using System.Collections;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
@@ -11,6 +12,9 @@ namespace GossipCluster.Core.Data.Types;
 /// </summary>
 internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 {
+    // By the hash of a key: whether a share has outlived a reset there. Only then can a missing share mean damage, which is slow to check.
+    private readonly BitArray _outlivedResets = new(4096);
+
     /// <summary>The settings of features, from the options of the replica.</summary>
     public FeatureList<object> Features { get; init; } = new();
 
@@ -57,18 +61,22 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     public bool IsSettled(ReadOnlySpan<byte> id) => WriteId.MadeAtOf(id) <= UpTo;
 
     /// <summary>Supersedes what is settled in a key.</summary>
+    /// <param name="key">The key.</param>
     /// <param name="tree">The items of the key, which must exist.</param>
     /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
-    /// <param name="isUndamaged">Is asked before leftovers are swept, because damage can cause them too. Null keeps them.</param>
+    /// <param name="isUndamaged">Is asked before leftovers, or notes that have lost their share, are deleted. Null keeps them.</param>
     /// <param name="slicer">Pauses inside a large key. The caller must not change <see cref="UpTo"/>, <see cref="ExpiredUpTo"/> or <see cref="CompleteSince"/> during a pause.</param>
     /// <returns>Whether something must be kept for now, and when the first visible item with a lifespan expires.</returns>
-    public async Sliced<(bool IsOpen, long FirstEnd)> Delete(ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
+    public async Sliced<(bool IsOpen, long FirstEnd)> Delete(
+        Key key, ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
         var keepsDots = notes is not null && await HasUnsettledRemoved(tree, notes, slicer);
         var (isOpen, hasValue, isWhole, left) = (keepsDots, false, true, default(DotBitmap));
         SortedSet<UInt128>? repeatable = null;
+        List<(int Slot, long Counter)>? orphans = null;
         var firstEnd = Lifespan.Never;
+        var keyBit = (int)(key.Hash % (ulong)_outlivedResets.Length);
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
@@ -80,7 +88,9 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                     var isOver = !isNeeded && IsAgreed(item);
                     isOpen |= isNeeded ? left is not null : !isOver;
                     isWhole &= isOver;
-                    if (isOver) (left ??= new DotBitmap()).Add(item.Slot, item.Counter);
+                    _outlivedResets[keyBit] |= isNeeded;
+                    if (isOver && _outlivedResets[keyBit]) (orphans ??= []).Add((item.Slot, item.Counter));
+                    else if (isOver) (left ??= new DotBitmap()).Add(item.Slot, item.Counter);
                     continue;
                 }
 
@@ -115,13 +125,20 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         if (TypeDefinition.Of(tree.Type).Sweeper is { } sweeper)
         {
             var leftovers = await sweeper.Find(tree, table, this, slicer);
-            var sweeps = leftovers.Dots.Count > 0 && isUndamaged is not null && await isUndamaged();
-            isOpen |= leftovers.OthersWait || (leftovers.Dots.Count > 0 && !sweeps);
-            if (sweeps)
-            {
-                left ??= new DotBitmap();
-                foreach (var (slot, counter) in leftovers.Dots) left.Add(slot, counter);
-            }
+            isOpen |= leftovers.OthersWait;
+            if (leftovers.Dots.Count > 0) (orphans ??= []).AddRange(leftovers.Dots);
+        }
+
+        // If damage has taken the items that the orphans belong to, the other replicas still need the orphans.
+        if (orphans is not null && isUndamaged is not null && await isUndamaged())
+        {
+            left ??= new DotBitmap();
+            foreach (var (slot, counter) in orphans) left.Add(slot, counter);
+        }
+        else if (orphans is not null)
+        {
+            isOpen = true;
+            isWhole = false;
         }
 
         if (left is not null) await Supersede(tree, left, isWhole, slicer);

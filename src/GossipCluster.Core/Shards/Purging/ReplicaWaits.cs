@@ -83,14 +83,19 @@ internal sealed class ReplicaWaits(HostedReplica hosted, SlicedWork work)
             yield return PurgeWait.RetryWindow;
         }
 
-        for (var pass = 0; pass < PassCount; pass++)
+        var passes = 0;
+        while (passes < PassCount)
         {
+            var postponed = Replica.Views.PostponedCheckCount;
             var end = cleanup.CheckedNoteCount + cleanup.NoteCount;
             while (cleanup.HasNotes && cleanup.CheckedNoteCount < end)
             {
                 hosted.Protocol.Settling.Hasten();
                 yield return PurgeWait.Work;
             }
+
+            // During an audit, the cleanup keeps some items, so the pass must be repeated.
+            if (Replica.Views.PostponedCheckCount == postponed) passes++;
         }
     }
 

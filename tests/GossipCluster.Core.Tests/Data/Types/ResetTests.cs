@@ -224,6 +224,25 @@ public sealed class ResetTests
     }
 
     [Fact]
+    public void A_replica_that_has_lost_a_share_by_damage_keeps_its_note()
+    {
+        // The note about the chain of b waits for an agreement, so the cleanup checks the key twice.
+        Add(_a, 10);
+        Add(_b, 100);
+        Sync(_b, _a);
+        _b.Write(DataType.Counter, Hits, Delete);
+        Add(_a, 1);
+        AssertBoth("1");
+        _b.Cleanup.StageSettled(10, deletes: true, Core.Slicing.Slicer.Unlimited).GetResult();
+        DamageInjector.Spoil(_b, Hits, DamageKind.LoseItem);
+
+        AgreeAndCleanUp(_b, _a);
+
+        Assert.Equal("1", _a.Value(Hits));
+        Assert.True(_b.Cleanup.HasNotes);
+    }
+
+    [Fact]
     public void A_remove_that_is_repeated_with_its_id_is_not_refused_after_it_took_effect()
     {
         Add(_a, 1);

@@ -49,6 +49,25 @@ public sealed class PurgeTests
     }
 
     [Fact]
+    public void It_waits_for_an_audit_that_delays_the_cleanup()
+    {
+        Write(Secret, DataType.Counter, new Operation.Increment(1));
+        _world.Pass(1);
+        _world.World.Write(_world[1], Secret, DataType.Counter, Operation.Delete.Instance);
+        Write(Secret, DataType.Counter, new Operation.Increment(1));
+        _world.Pass(120);
+        Assert.Equal(1, Assert.IsType<DataValue.Counter>(_world[0].ReplicaOf(0).Read(Secret)).Sum);
+        Write(Secret, DataType.Counter, Operation.Delete.Instance);
+        var views = _world[0].ReplicaOf(0).Views;
+        var audited = views.Open()!;
+        Assert.False(RunStep(PurgeStep.Keys, _world.Now + TimeSpan.FromSeconds(400), isBusy: false));
+
+        views.Release(audited);
+
+        AssertPurged(secondsMax: 60, isBusy: false);
+    }
+
+    [Fact]
     public void It_outlasts_an_expired_key_and_the_note_that_this_leaves()
     {
         _world.WriteExpiring(_world[0], Secret, Operation.AssignText("secret"), TimeSpan.FromSeconds(1), hasId: true);
