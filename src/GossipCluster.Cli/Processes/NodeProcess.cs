@@ -12,6 +12,9 @@ internal sealed class NodeProcess : IAsyncDisposable
     private readonly StreamWriter _log;
     private readonly Queue<string> _tail = new();
 
+    // Process notes an exit before its code. A thread that asks while another is between these two steps gets the code 0.
+    private readonly Lock _exitState = new();
+
     private NodeProcess(Process process, NodeSettings settings, string logFile, StreamWriter log)
     {
         _process = process;
@@ -27,7 +30,13 @@ internal sealed class NodeProcess : IAsyncDisposable
 
     public int Id => _process.Id;
 
-    public bool HasExited => _process.HasExited;
+    public bool HasExited
+    {
+        get
+        {
+            lock (_exitState) return _process.HasExited;
+        }
+    }
 
     /// <summary>Completes with the exit code; 128 + n after signal n.</summary>
     public Task<int> Exited { get; }
@@ -89,7 +98,7 @@ internal sealed class NodeProcess : IAsyncDisposable
     {
         await Task.WhenAll(PumpAsync(_process.StandardOutput), PumpAsync(_process.StandardError), _process.WaitForExitAsync());
         await _log.DisposeAsync();
-        return _process.ExitCode;
+        lock (_exitState) return _process.ExitCode;
     }
 
     private async Task PumpAsync(StreamReader output)

@@ -224,7 +224,7 @@ public sealed class DevCommandTests : IDisposable
         var (code, output, errors) = await dev.EndAsync(Cancel);
 
         Assert.Equal(ExitCode.Failed, code);
-        Assert.Contains("n2: stopped by itself, exit code 7.", output, StringComparison.Ordinal);
+        Assert.True(output.Contains("n2: stopped by itself, exit code 7.", StringComparison.Ordinal), output);
         Assert.Contains("This stand-in was told to die.", output, StringComparison.Ordinal);
         Assert.Contains("The cluster did not start.", errors, StringComparison.Ordinal);
     }
