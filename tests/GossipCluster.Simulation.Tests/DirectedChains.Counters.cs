@@ -1,3 +1,5 @@
+using GossipCluster.Core.Cluster.Placement;
+
 namespace GossipCluster.Simulation.Tests;
 
 internal static partial class DirectedChains
@@ -16,6 +18,23 @@ internal static partial class DirectedChains
 
         world.End();
         Assert.Equal("2", world.Value(primary, world.Counter));
+    }
+
+    /// <summary>A node is cut off as it joins. An increment runs on both sides, and the members try to fold their copy of it.</summary>
+    private static void IncrementThatANewNodeRepeated(Mutant mutant)
+    {
+        var world = new Scenario(mutant, nodes: 3, n: 1, members: 2);
+        var (primary, newcomer) = (world[0], world.Nodes[2]);
+        world.World.AddRing(world.Ring.With(new RingMember(newcomer.Name)));
+        world.World.ShowRing(newcomer, 1);
+        world.CutOff(newcomer);
+
+        var retried = world.IncrementWithId(newcomer);
+        world.IncrementWithId(primary, again: retried);
+        var further = world.IncrementUntilFolded(primary);
+
+        world.End();
+        Assert.Equal($"{1 + further}", world.Value(world.World.Node(world.Ring.PreferenceList(0).Members[0]), world.Counter));
     }
 
     /// <summary>b resets the first increment of a, and c the first two. a makes a third one when it knows only the reset of b.</summary>

@@ -189,6 +189,9 @@ public enum Mutant
     /// <summary>Ids of writes: a write counts as settled although other nodes may have done it too.</summary>
     SettledUnasked,
 
+    /// <summary>Ids of writes: a new node takes part in the ring before any member knows of it.</summary>
+    EntersUnknown,
+
     /// <summary>Ids of writes: a node accepts a write although the time for retries is over.</summary>
     ExpiredAccepted,
 

@@ -63,7 +63,7 @@ internal sealed partial class Simulation
                 ChangeRing();
                 break;
             case < .84:
-                if (node.View < Rings.Count - 1) node.See(_random.Next(node.View, Rings.Count));
+                if (node.View < Rings.Count - 1) ShowRing(node, _random.Next(node.View, Rings.Count));
                 break;
             case < .88:
                 if (node.IsAlive) node.SaveSnapshots();

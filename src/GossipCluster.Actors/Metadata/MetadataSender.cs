@@ -79,7 +79,8 @@ internal sealed class MetadataSender(
     public void Answer(IActorRef sender, MetadataMessage answer) =>
         sender.Tell(new MetadataContact(peers.Write(table.Durable, answer)), context.Self);
 
-    private void Contact(Address address, MetadataMessage message)
+    /// <summary>Sends a message to an address, without a link.</summary>
+    public void Contact(Address address, MetadataMessage message)
     {
         var contact = new MetadataContact(peers.Write(table.Durable, message));
         context.ActorSelection(new RootActorPath(address) / context.Self.Path.Elements).Tell(contact, context.Self);

@@ -31,11 +31,15 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     private const string RemovedAsDead =
         "The cluster removed this node from the ring while it was unreachable. It hands off its data, and then joins again by itself.";
 
+    private const string NotAccepted =
+        "Waiting for a member to store this node in the ring. At least one member must be reachable, and have room on its disk.";
+
     private static readonly TimeSpan SeedIntervalMax = TimeSpan.FromSeconds(4);
 
     // The last answer of each node that was asked.
     private readonly Dictionary<Address, bool> _knowsCluster = [];
     private readonly HashSet<Address> _levelNodes = [];
+    private readonly EntryOffers _offers = new(node);
     private TimeSpan _seedInterval = options.ContactInterval;
     private bool _isLevelWithSeed;
     private bool _hasEntered;
@@ -101,10 +105,13 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
                 effects.Add(new StartEffect.Stage(Lineage.EntryOf(staged, origin, node.Name)));
                 effects.Add(new StartEffect.Stage(staged.Next(MetadataName.Cluster, node.Name, facts.ToValue())));
                 if (RegionStart.FormedIn(staged, node) is { } region) effects.Add(new StartEffect.Stage(region));
-                EnterRing(staged, effects);
+                FoundRing(staged, effects);
+                break;
+            case EnterStep.Enter when _offers.IsFounderWithoutRing(staged):
+                FoundRing(staged, effects);
                 break;
             case EnterStep.Enter:
-                EnterRing(staged, effects);
+                OfferEntry(table, effects);
                 break;
             case EnterStep.StayOut when staged.RingEntryOf(node.Name) is { WasDead: true }:
                 if (_lastStep != step) effects.Add(new StartEffect.Log("{Sentence}", RemovedAsDead) { IsWarning = true });
@@ -142,11 +149,14 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     public bool Saved(MetadataEntry entry)
     {
         // Another process has, or had, this node's name.
-        if (entry.Name == MetadataName.Node(node.Name)) return !HasName || PeerFactsValue.Read(entry.Value.Span) != _ownFacts;
+        var isOwnFacts = entry.Name == MetadataName.Node(node.Name);
+        if (isOwnFacts && (!HasName || PeerFactsValue.Read(entry.Value.Span) != _ownFacts)) return true;
         if (entry.Name == MetadataName.FirstRegion) return true;
-        if (entry.Name != MetadataName.Cluster && entry.Name != MetadataName.Ring(node.Name)) return false;
 
-        // The seeds learn at once that this node is in the ring: links reach it only when they know its address.
+        var mayOffer = isOwnFacts && _lastStep == EnterStep.Enter;
+        if (!mayOffer && entry.Name != MetadataName.Cluster && entry.Name != MetadataName.Ring(node.Name)) return false;
+
+        // The seeds learn of this node at once: links reach it only when they know its address.
         _seedInterval = options.ContactInterval;
         return true;
     }
@@ -225,15 +235,36 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
         WaitingFor = sentence;
     }
 
-    private void EnterRing(MetadataTable staged, List<StartEffect> effects)
+    private void FoundRing(MetadataTable staged, List<StartEffect> effects)
+    {
+        if (OwnRingEntry(staged, effects) is { } entry) effects.Add(new StartEffect.Stage(entry));
+    }
+
+    private void OfferEntry(StagedTable table, List<StartEffect> effects)
+    {
+        if (OwnRingEntry(table.Staged, effects) is not { } entry) return;
+
+        // The members need the address of this node with its entry. Facts leave the node only when they are on its disk.
+        var facts = table.Durable.Find(MetadataName.Node(node.Name));
+        if (facts is null || PeerFactsValue.Read(facts.Value.Span) != _ownFacts) return;
+
+        var members = _offers.NextReceivers(table.Staged, _knowsCluster.Keys);
+        effects.AddRange(members.Select(member => new StartEffect.Offer(member, new MetadataMessage.Entries([facts, entry]))));
+        WaitingFor = NotAccepted;
+    }
+
+    /// <summary>The entry that adds this node to the ring; null if it must wait.</summary>
+    private MetadataEntry? OwnRingEntry(MetadataTable staged, List<StartEffect> effects)
     {
         if (RegionStart.WhyWait(staged, node) is { Sentence: var reason })
         {
             if (reason != WaitingFor) effects.Add(new StartEffect.Log("This node waits to join. {Reason}", reason) { IsWarning = true });
             WaitingFor = reason;
+            return null;
         }
-        else if (!staged.TryAdd(node.Member, mayReturn: IsNew, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
-        else if (entry is not null) effects.Add(new StartEffect.Stage(entry));
+
+        if (!staged.TryAdd(node.Member, mayReturn: IsNew, node.Name, out var entry, out var error)) WaitingFor = error.Sentence;
+        return entry;
     }
 
     private void NameFirstRegion(MetadataTable staged, MetadataEntry name, List<StartEffect> effects)
@@ -254,8 +285,11 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     /// <summary>The interval doubles each time, because a seed may be away for long.</summary>
     private void AskSeeds(TimeSpan now, List<StartEffect> effects)
     {
-        if (!node.OtherSeeds.Any()) return;
-        effects.AddRange(node.OtherSeeds.Select(seed => new StartEffect.Ask(seed)));
+        // A member that has stored an offered entry returns it when it is asked.
+        var asked = node.OtherSeeds.Union(effects.OfType<StartEffect.Offer>().Select(offer => offer.Member)).ToList();
+        if (asked.Count == 0) return;
+
+        effects.AddRange(asked.Select(address => new StartEffect.Ask(address)));
         var wait = _seedInterval;
         _seedInterval = TimeSpan.FromTicks(Math.Min(_seedInterval.Ticks * 2, Math.Max(SeedIntervalMax.Ticks, options.ContactInterval.Ticks)));
 
@@ -317,33 +351,5 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
 
         effects.Add(new StartEffect.Ask(holder));
         effects.Add(new StartEffect.TryAgain(options.ContactInterval));
-    }
-}
-
-/// <summary>What the metadata actor must do for <see cref="NodeStart"/>.</summary>
-internal abstract record StartEffect
-{
-    /// <summary>Write this entry to disk, then send it to the others.</summary>
-    public sealed record Stage(MetadataEntry Entry) : StartEffect;
-
-    /// <summary>Compare metadata with the process at this address.</summary>
-    public sealed record Ask(Address Address) : StartEffect;
-
-    /// <summary>Call <see cref="NodeStart.Next"/> again after this time.</summary>
-    public sealed record TryAgain(TimeSpan Wait) : StartEffect;
-
-    /// <summary>The node has its name now, or lost it: show its parts the ring, or none.</summary>
-    public sealed record ShowRing : StartEffect;
-
-    /// <summary>Delete <see cref="NodeStart.NewFact"/>.</summary>
-    public sealed record NoteEntered : StartEffect;
-
-    /// <summary>Inform the host that this node cannot take part in the cluster.</summary>
-    public sealed record Refuse(string Sentence) : StartEffect;
-
-    /// <summary>Write a line to the log.</summary>
-    public sealed record Log(string Format, params object[] Arguments) : StartEffect
-    {
-        public bool IsWarning { get; init; }
     }
 }

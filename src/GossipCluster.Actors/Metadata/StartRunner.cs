@@ -77,6 +77,9 @@ internal sealed class StartRunner(MetadataParts parts, EventStream events)
             case StartEffect.Stage stage:
                 parts.Writer.Stage(stage.Entry);
                 break;
+            case StartEffect.Offer offer:
+                parts.Sender.Contact(offer.Member, offer.Entries);
+                break;
             case StartEffect.Ask ask:
                 parts.Sender.Ask(ask.Address);
                 break;

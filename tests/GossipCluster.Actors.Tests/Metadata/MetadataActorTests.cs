@@ -235,9 +235,14 @@ public sealed class MetadataActorTests : TestKit
         await _storage.ExpectNoMsgAsync(TimeSpan.FromMilliseconds(500));
         Assert.StartsWith("Waiting for a seed", _directory.WaitingFor);
 
-        // It enters the ring when it learns of one.
+        // It learns of a ring, and enters it when a member returns its entry.
         metadata.Tell(Contact(N2, new MetadataMessage.Entries([.. RingOf(N2).Entries])), _links);
-        await SaveAllAsync(4);
+        await SaveAllAsync(3);
+        await AwaitAssertAsync(() => Assert.StartsWith("Waiting for a member", _directory.WaitingFor, StringComparison.Ordinal));
+        Assert.False(_storage.HasMessages);
+
+        metadata.Tell(Contact(N2, new MetadataMessage.Entries([RingOf(N1).Find(MetadataName.Ring(N1))!])), _links);
+        await SaveAllAsync(1);
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.IsRingKnown));
         Assert.Equal([N1, N2], _directory.View.Ring.Members.Select(member => member.Name));
     }

@@ -80,7 +80,7 @@ public sealed class NodeStartTests
         Assert.Null(_table.Durable.Find(MetadataName.Cluster));
 
         LearnCluster();
-        Run(start, Options.SeedTimeout);
+        Join(start, Options.SeedTimeout);
         Assert.Equal(RingStanding.Member, _table.Durable.StandingOf(N1));
     }
 
@@ -91,9 +91,73 @@ public sealed class NodeStartTests
         Assert.DoesNotContain(new StartEffect.ShowRing(), Run(start, TimeSpan.FromHours(1)));
 
         LearnCluster();
-        Run(start, TimeSpan.FromHours(1));
+        Join(start, TimeSpan.FromHours(1));
 
         Assert.Equal(RingStanding.Member, _table.Durable.StandingOf(N1));
+    }
+
+    [Fact]
+    public void A_new_node_that_reaches_no_member_stays_outside_the_ring_also_after_a_restart()
+    {
+        LearnCluster();
+        Run(NodeOf(seeds: [Address(2)], isNew: true), Start);
+        var restarted = NodeOf(seeds: [Address(2)], isNew: true);
+
+        Run(restarted, Start);
+        Run(restarted, TimeSpan.FromHours(1));
+
+        Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
+        Assert.StartsWith("Waiting for a member to store this node in the ring.", restarted.WaitingFor, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_new_node_offers_its_entry_and_its_address_as_soon_as_the_address_is_on_disk()
+    {
+        LearnCluster();
+        var start = NodeOf(seeds: [], isNew: true);
+        var facts = Assert.Single(start.Next(_table, isAlone: true, Start).OfType<StartEffect.Stage>()).Entry;
+        _table.Stage(facts);
+        Assert.Empty(start.Next(_table, isAlone: true, Start));
+
+        _table.Confirm(MetadataName.FactOf(facts.Name), out _);
+        Assert.True(start.Saved(facts));
+        var effects = Run(start, Start);
+
+        var offer = Assert.IsType<StartEffect.Offer>(effects[0]);
+        Assert.Equal(Address(2), offer.Member);
+        Assert.Equal([MetadataName.Node(N1), MetadataName.Ring(N1)], offer.Entries.Known.Select(entry => entry.Name));
+        Assert.Equal([new StartEffect.Ask(Address(2)), new StartEffect.TryAgain(Options.ContactInterval)], effects.Skip(1));
+    }
+
+    [Fact]
+    public void A_new_node_offers_its_entry_to_members_that_have_answered_and_to_the_others_in_turn()
+    {
+        LearnCluster();
+        LearnMember("n3", Address(3));
+        LearnMember("n4", Address(4));
+        var start = NodeOf(seeds: [Address(2), Address(5)]);
+        start.SeedAnswered(Address(2), knowsCluster: true, isLevel: false);
+        start.SeedAnswered(Address(5), knowsCluster: true, isLevel: false);
+        Run(start, Start);
+
+        // The second seed is no member. If it stored the entry, two new nodes could accept each other.
+        Assert.Equal([Address(2), Address(4)], Receivers());
+        Assert.Equal([Address(2), Address(3)], Receivers());
+
+        IEnumerable<Address> Receivers() => Run(start, Start).OfType<StartEffect.Offer>().Select(offer => offer.Member);
+    }
+
+    [Theory]
+    [InlineData("n1", RingStanding.Member)]
+    [InlineData("n2", RingStanding.Unknown)]
+    public void Only_the_founder_of_a_cluster_enters_a_ring_without_members(string founder, RingStanding expected)
+    {
+        var facts = new ClusterFacts(new ClusterIdentity("gossip", 64), 5);
+        Save(MetadataEntry.Of(MetadataName.Cluster, 1, NodeName.Of(founder), facts.ToValue()));
+
+        Join(NodeOf(seeds: [Address(2)]), Start);
+
+        Assert.Equal(expected, _table.Durable.StandingOf(N1));
     }
 
     [Theory]
@@ -106,7 +170,7 @@ public sealed class NodeStartTests
         Save(former!);
         Remove();
 
-        Run(NodeOf(seeds: [Address(2)], isNew: isNew), Start);
+        Join(NodeOf(seeds: [Address(2)], isNew: isNew), Start);
 
         Assert.Equal(expected, _table.Durable.StandingOf(N1));
         Assert.Equal(isNew ? new RingMember(N1) : null, _table.Durable.Ring(64).Find(N1));
@@ -117,7 +181,7 @@ public sealed class NodeStartTests
     {
         LearnCluster();
         var start = NodeOf(seeds: [Address(2)], isNew: true);
-        Run(start, Start);
+        Join(start, Start);
         Assert.Contains(new StartEffect.NoteEntered(), Run(start, Start));
 
         Remove();
@@ -178,8 +242,6 @@ public sealed class NodeStartTests
     public void A_node_of_a_second_region_waits_until_the_first_one_has_a_name()
     {
         LearnCluster();
-        var facts = new PeerFacts(1, Address(2), "http://n2", "0") { Capabilities = Capabilities.All };
-        Save(MetadataEntry.Of(MetadataName.Node(N2), 1, N2, PeerFactsValue.Of(facts)));
         var start = NodeOf(seeds: [Address(2)], "us");
 
         Assert.Contains(new StartEffect.Ask(Address(2)), Run(start, Start));
@@ -187,7 +249,7 @@ public sealed class NodeStartTests
         Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
 
         Save(MetadataEntry.Of(MetadataName.FirstRegion, 1, N2, "eu"u8.ToArray()));
-        Run(start, Start);
+        Join(start, Start);
         Assert.Equal(["eu", "us"], _table.Durable.Ring(64).Regions);
     }
 
@@ -206,8 +268,7 @@ public sealed class NodeStartTests
     public void The_first_member_that_restarts_with_a_region_names_it_for_all_and_another_name_is_refused()
     {
         LearnCluster();
-        Run(NodeOf(seeds: [Address(2)]), Start);
-        Save(MetadataEntry.Of(MetadataName.Node(N2), 1, N2, PeerFactsValue.Of(new PeerFacts(1, Address(2), "http://n2", "0"))));
+        Join(NodeOf(seeds: [Address(2)]), Start);
         var start = NodeOf(seeds: [], "eu");
 
         Assert.Contains(new StartEffect.Ask(Address(2)), Run(start, Start));
@@ -224,7 +285,7 @@ public sealed class NodeStartTests
     public void A_member_that_missed_the_name_of_the_first_region_does_not_rename_it()
     {
         LearnCluster();
-        Run(NodeOf(seeds: [Address(2)]), Start);
+        Join(NodeOf(seeds: [Address(2)]), Start);
         var missed = MetadataEntry.Of(MetadataName.FirstRegion, 1, NodeName.Of("n0"), "eu"u8.ToArray());
         var start = NodeOf(seeds: [Address(2)], "us");
 
@@ -252,15 +313,15 @@ public sealed class NodeStartTests
     {
         LearnCluster("eu");
         var facts = new PeerFacts(1, Address(2), "http://n2", "0") { Capabilities = new Capabilities(Bits: 0x1FFF_FFFF) };
-        Save(MetadataEntry.Of(MetadataName.Node(N2), 1, N2, PeerFactsValue.Of(facts)));
+        Save(MetadataEntry.Of(MetadataName.Node(N2), 2, N2, PeerFactsValue.Of(facts)));
         var start = NodeOf(seeds: [Address(2)], "us");
 
-        Run(start, Start);
+        Join(start, Start);
         Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
         Assert.StartsWith("These members have version 0.4 or older: n2.", start.WaitingFor, StringComparison.Ordinal);
 
-        Save(MetadataEntry.Of(MetadataName.Node(N2), 2, N2, PeerFactsValue.Of(facts with { Capabilities = Capabilities.All })));
-        Run(start, Start);
+        Save(MetadataEntry.Of(MetadataName.Node(N2), 3, N2, PeerFactsValue.Of(facts with { Capabilities = Capabilities.All })));
+        Join(start, Start);
         Assert.Equal(["eu", "us"], _table.Durable.Ring(64).Regions);
     }
 
@@ -287,6 +348,13 @@ public sealed class NodeStartTests
         return effects;
     }
 
+    /// <summary>Takes steps until the node offers its entry, which a member stores and returns.</summary>
+    private void Join(NodeStart start, TimeSpan now)
+    {
+        Run(start, now);
+        foreach (var entry in Run(start, now).OfType<StartEffect.Offer>().SelectMany(offer => offer.Entries.Known)) Save(entry);
+    }
+
     private void Save(MetadataEntry entry)
     {
         if (!_table.Stage(entry)) return;
@@ -296,7 +364,15 @@ public sealed class NodeStartTests
     private void LearnCluster(string region = "")
     {
         Save(MetadataEntry.Of(MetadataName.Cluster, 1, N2, new ClusterFacts(new ClusterIdentity("gossip", 64), 5).ToValue()));
-        Assert.True(_table.Staged.TryAdd(new RingMember(N2, Region: region), mayReturn: false, N2, out var entry, out _));
+        LearnMember("n2", Address(2), region);
+    }
+
+    private void LearnMember(string name, Address address, string region = "")
+    {
+        var node = NodeName.Of(name);
+        var facts = new PeerFacts(1, address, $"http://{name}", "0") { Capabilities = Capabilities.All };
+        Save(MetadataEntry.Of(MetadataName.Node(node), 1, node, PeerFactsValue.Of(facts)));
+        Assert.True(_table.Staged.TryAdd(new RingMember(node, Region: region), mayReturn: false, node, out var entry, out _));
         Save(entry!);
     }
 

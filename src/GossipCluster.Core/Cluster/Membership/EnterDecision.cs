@@ -9,7 +9,7 @@ public enum EnterStep
     /// <summary>The node is in the ring.</summary>
     Entered,
 
-    /// <summary>The node knows its cluster, and was never in the ring with this disk: it writes its own ring entry.</summary>
+    /// <summary>The node knows its cluster, and was never in the ring with this disk: it offers its ring entry to the members.</summary>
     Enter,
 
     /// <summary>An operator removed the node from the ring: it stays out.</summary>
