@@ -192,26 +192,26 @@ public sealed class ClusterDirectory : ISchema
     /// <summary>Publishes a table of which some entries have changed.</summary>
     /// <param name="table">What is on disk.</param>
     /// <param name="changed">The entries.</param>
-    /// <param name="hasName">This process is the node of its name.</param>
+    /// <param name="showsRing">See <see cref="NodeStart.MayShowRing"/>.</param>
     /// <returns>False if the view is still the same.</returns>
-    internal bool Publish(MetadataTable table, IReadOnlyList<MetadataEntry> changed, bool hasName)
+    internal bool Publish(MetadataTable table, IReadOnlyList<MetadataEntry> changed, bool showsRing)
     {
         var schema = changed.Aggregate(_state.Schema, (earlier, entry) => earlier.With(entry));
-        var changesView = hasName && changed.Any(IsInView);
-        _state = new State(table, schema, changesView ? ViewOf(table, schema, hasName) : View);
+        var changesView = showsRing && changed.Any(IsInView);
+        _state = new State(table, schema, changesView ? ViewOf(table, schema, showsRing) : View);
         return changesView;
     }
 
     /// <summary>Publishes a whole table; the view stays until <see cref="ShowRing"/>.</summary>
     internal void Publish(MetadataTable table) => _state = new State(table, Schema.Of(table), View);
 
-    /// <summary>Publishes the ring; an empty one while another process may be the node of this name.</summary>
-    internal void ShowRing(bool hasName) => _state = _state with { View = ViewOf(Table, _state.Schema, hasName) };
+    /// <summary>Publishes the ring, or an empty one: see <see cref="NodeStart.MayShowRing"/>.</summary>
+    internal void ShowRing(bool showsRing) => _state = _state with { View = ViewOf(Table, _state.Schema, showsRing) };
 
-    private ClusterView ViewOf(MetadataTable table, Schema schema, bool hasName)
+    private ClusterView ViewOf(MetadataTable table, Schema schema, bool showsRing)
     {
         var partitionCount = AdoptedPartitions ?? _partitionCount;
-        var ring = hasName ? table.Ring(partitionCount) : Ring.Of([], partitionCount);
+        var ring = showsRing ? table.Ring(partitionCount) : Ring.Of([], partitionCount);
 
         // An unchanged ring stays the same object, because it caches its preference lists.
         if (ring.Version == View.Ring.Version && partitionCount == View.Ring.PartitionCount) ring = View.Ring;
@@ -241,7 +241,7 @@ public sealed class ClusterDirectory : ISchema
             EvictingTypes = [.. schema.All.Where(type => type.Properties.Evict).Select(type => type.Name)],
             AtomicTypes = [.. schema.All.Where(type => type.IsAtomic).Select(type => (type.Name, type.N))],
             Indexes = [.. schema.All.SelectMany(type => type.Indexes)],
-            HasLeft = table.StandingOf(View.Self) == RingStanding.Left,
+            HasLeft = showsRing && table.StandingOf(View.Self) == RingStanding.Left,
             NVals = [.. schema.All.Select(type => type.N).Distinct().Order()],
             LimitNVals = [.. schema.All.Where(type => type.DataType == Core.Data.Items.DataType.Limit).Select(type => type.N).Distinct()],
             RetryWindow = schema.All.Select(type => type.Properties.RetryWindow).DefaultIfEmpty(BucketProperties.RetryWindowDefault).Max(),

@@ -241,7 +241,7 @@ public sealed class MetadataActor : ReceiveActor, IWithTimers
     {
         if (entries.Count == 0) return;
         var before = _directory.View;
-        if (_directory.Publish(_table.Durable, entries, _parts.Start.HasName)) _parts.Subscribers.ShowView(before);
+        if (_directory.Publish(_table.Durable, entries, _parts.Start.MayShowRing)) _parts.Subscribers.ShowView(before);
         if (_usesBridge) _bridge.Tell(new ReplicatorBridgeActor.Publish(_table.Durable, [.. entries]));
 
         foreach (var entry in entries) Announce(entry);

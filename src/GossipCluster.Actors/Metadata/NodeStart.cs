@@ -43,6 +43,7 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     private TimeSpan _seedInterval = options.ContactInterval;
     private bool _isLevelWithSeed;
     private bool _hasEntered;
+    private bool _isEntering;
     private EnterStep _lastStep = EnterStep.AskSeeds;
     private PeerFacts? _ownFacts;
     private bool _hadName = hadName;
@@ -59,6 +60,10 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
 
     /// <summary>True while this process is the node of its name.</summary>
     public bool HasName => _ownFacts is not null;
+
+    /// <summary>False while the parts of this node get an empty ring: it lacks its name, or waits for its own ring entry.</summary>
+    /// <remarks>They would take a waiting node for a removed one, which is ready, and which opens a link to every member.</remarks>
+    public bool MayShowRing => HasName && !_isEntering;
 
     /// <summary>True until the node has been in the ring. Until then, a removal of its name was meant for an earlier node.</summary>
     public bool IsNew => isNew && !_hasEntered;
@@ -94,6 +99,7 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
             options.SeedTimeout);
         if (RegionStart.Refuse(staged, node, step) is { } wrongRegion) return [Refuse(wrongRegion.Sentence)];
         if (step != EnterStep.AskSeeds && !TakesName(staged, now, effects)) return effects;
+        NoteEntering(step, table.Durable, effects);
         if (!isNew && Lineage.OfOlderCluster(staged, node.Name) is { } older) effects.Add(new StartEffect.Stage(older));
         switch (step)
         {
@@ -214,6 +220,15 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
 
     private RingStanding StandingIn(MetadataTable table) =>
         table.StandingOf(node.Name) is var standing && standing == RingStanding.Left && IsNew ? RingStanding.Unknown : standing;
+
+    private void NoteEntering(EnterStep step, MetadataTable durable, List<StartEffect> effects)
+    {
+        _isEntering |= step == EnterStep.Enter;
+        if (!_isEntering || StandingIn(durable) == RingStanding.Unknown) return;
+
+        _isEntering = false;
+        effects.Add(new StartEffect.ShowRing());
+    }
 
     private void WaitForSeeds(TimeSpan now, List<StartEffect> effects)
     {

@@ -18,7 +18,7 @@ internal abstract record StartEffect
     /// <summary>Call <see cref="NodeStart.Next"/> again after this time.</summary>
     public sealed record TryAgain(TimeSpan Wait) : StartEffect;
 
-    /// <summary>The node has its name now, or lost it: show its parts the ring, or none.</summary>
+    /// <summary>Show the parts of the node the ring, or none: see <see cref="NodeStart.MayShowRing"/>.</summary>
     public sealed record ShowRing : StartEffect;
 
     /// <summary>Delete <see cref="NodeStart.NewFact"/>.</summary>

@@ -88,7 +88,7 @@ internal sealed class StartRunner(MetadataParts parts, EventStream events)
                 break;
             case StartEffect.ShowRing:
                 var before = _directory.View;
-                _directory.ShowRing(_start.HasName);
+                _directory.ShowRing(_start.MayShowRing);
                 parts.Subscribers.ShowView(before);
                 break;
             case StartEffect.NoteEntered:

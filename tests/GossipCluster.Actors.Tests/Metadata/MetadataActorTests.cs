@@ -240,11 +240,27 @@ public sealed class MetadataActorTests : TestKit
         await SaveAllAsync(3);
         await AwaitAssertAsync(() => Assert.StartsWith("Waiting for a member", _directory.WaitingFor, StringComparison.Ordinal));
         Assert.False(_storage.HasMessages);
+        Assert.Empty(_directory.View.Peers);
+        Assert.False(_directory.View.HasRing);
 
         metadata.Tell(Contact(N2, new MetadataMessage.Entries([RingOf(N1).Find(MetadataName.Ring(N1))!])), _links);
         await SaveAllAsync(1);
         await AwaitConditionAsync(() => Task.FromResult(_directory.View.IsRingKnown));
         Assert.Equal([N1, N2], _directory.View.Ring.Members.Select(member => member.Name));
+    }
+
+    [Fact]
+    public async Task A_new_node_under_a_removed_name_does_not_serve_as_a_removed_node_while_it_waits_for_a_member()
+    {
+        var metadata = Start(seeds: [Address(2), Address(1)]);
+        var table = RingOf(N2, N1);
+        Assert.True(table.TryRemove(N1, N2, out var gone, out _));
+
+        metadata.Tell(Contact(N2, new MetadataMessage.Entries([.. table.Merge(gone!).Entries])), _links);
+        await SaveAllAsync(4);
+
+        await AwaitAssertAsync(() => Assert.StartsWith("Waiting for a member", _directory.WaitingFor, StringComparison.Ordinal));
+        Assert.False(_directory.View.HasLeft);
     }
 
     [Fact]
