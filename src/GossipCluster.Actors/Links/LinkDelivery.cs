@@ -41,7 +41,7 @@ internal sealed class LinkDelivery(LinkState state)
         if (!state.Subscribers.TryGetValue(kind, out var subscribers)) return;
 
         // A copy, because subscribers may keep the bytes.
-        var delivered = new LinkProtocol.Delivered(from, kind, body.ToArray());
+        var delivered = new LinkProtocol.Delivered(from, kind, LargeBytes.CopyOf(body.Span));
         foreach (var subscriber in subscribers) subscriber.Tell(delivered);
     }
 

@@ -63,7 +63,7 @@ internal sealed class Reassembly(int messageBytesMax, ReassemblyRoom room)
         if (now >= bytes) return true;
         var next = Math.Min(gathering.Total, Math.Max(bytes, Math.Max(FirstBytes, (int)Math.Min(int.MaxValue, 2L * now))));
         if (!room.TryTake(next - now)) return false;
-        Array.Resize(ref gathering.Bytes, next);
+        gathering.Bytes = LargeBytes.CopyOf(gathering.Bytes, next);
         return true;
     }
 

@@ -47,7 +47,7 @@ public static partial class Forms
 
     /// <summary>The count of bytes, then the bytes.</summary>
     public static Form<ReadOnlyMemory<byte>> Bytes(int bytesMax) =>
-        new((ref reader) => reader.ReadPrefixed(bytesMax).ToArray(), (writer, value) => writer.WritePrefixed(value.Span));
+        new((ref reader) => LargeBytes.CopyOf(reader.ReadPrefixed(bytesMax)), (writer, value) => writer.WritePrefixed(value.Span));
 
     /// <summary>The count of bytes, then the text in UTF-8.</summary>
     public static Form<string> Text(int bytesMax) => new(

@@ -15,10 +15,10 @@ public sealed class WireWriter : IBufferWriter<byte>
     private int _length;
 
     /// <summary>Creates a writer with room for <paramref name="capacity"/> bytes before the buffer first grows.</summary>
-    public WireWriter(int capacity = 256) => _buffer = new byte[capacity];
+    public WireWriter(int capacity = 256) => _buffer = LargeBytes.New(capacity);
 
     /// <summary>Creates a writer with buffers from a pool. Its bytes are valid until the next write, or <see cref="Release"/>.</summary>
-    public WireWriter(int capacity, ArrayPool<byte> pool) => (_pool, _buffer) = (pool, pool.Rent(capacity));
+    public WireWriter(int capacity, ArrayPool<byte> pool) => (_pool, _buffer) = (pool, LargeBytes.Rent(pool, capacity));
 
     /// <summary>The bytes written since the last <see cref="Clear"/>. Valid until the next write.</summary>
     public ReadOnlySpan<byte> Written => _buffer.AsSpan(0, _length);
@@ -45,7 +45,7 @@ public sealed class WireWriter : IBufferWriter<byte>
     }
 
     /// <summary>Copies the written bytes to a new array.</summary>
-    public byte[] ToArray() => Written.ToArray();
+    public byte[] ToArray() => LargeBytes.CopyOf(Written);
 
     /// <summary>The bytes from a position on, without a copy. Valid until the next <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<byte> From(int position) => _buffer.AsMemory(position.._length);
@@ -155,7 +155,7 @@ public sealed class WireWriter : IBufferWriter<byte>
     private void Enlarge(int more)
     {
         var capacity = Math.Max(checked(_length + more), _buffer.Length * 2);
-        var larger = _pool?.Rent(capacity) ?? new byte[capacity];
+        var larger = _pool is null ? LargeBytes.New(capacity) : LargeBytes.Rent(_pool, capacity);
 
         // Also the bytes beyond the length: EndPrefixed writes in front of them.
         _buffer.CopyTo(larger, 0);

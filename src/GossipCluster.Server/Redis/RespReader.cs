@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Node.Redis;
 
@@ -108,7 +109,7 @@ internal sealed class RespReader
         }
 
         if (reader.Remaining < length + 2) return false;
-        var word = new byte[length];
+        var word = LargeBytes.New(length);
         reader.TryCopyTo(word);
         reader.Advance(length);
         if (!reader.IsNext("\r\n"u8, advancePast: true)) throw Malformed("a bulk string is longer than announced");

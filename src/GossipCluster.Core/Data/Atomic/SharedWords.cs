@@ -47,7 +47,7 @@ internal static class SharedWords
         var number = reader.ReadInt(longWords.Count, "the number of an earlier word");
         if (number > 0 && !reader.Failed) return longWords[number - 1];
 
-        var word = reader.ReadPrefixed().ToArray();
+        var word = LargeBytes.CopyOf(reader.ReadPrefixed());
         if (word.Length >= LongFromBytes) longWords.Add(word);
         return word;
     }

@@ -157,7 +157,7 @@ internal static class DocumentWire
         var below = nesting + 1;
         return kind switch
         {
-            Kind.Set => new Set(reader.ReadPrefixed().ToArray()),
+            Kind.Set => new Set(LargeBytes.CopyOf(reader.ReadPrefixed())),
             Kind.SetObject => new SetObject(ReadMembers(ref reader, below)),
             Kind.Merge => new Merge(ReadMembers(ref reader, below)),
             Kind.Enter => new Enter(ReadMembers(ref reader, below)),

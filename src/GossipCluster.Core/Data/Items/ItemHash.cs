@@ -4,6 +4,7 @@ using System.IO.Hashing;
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
@@ -38,7 +39,7 @@ public static class ItemHash
     {
         var length = checked(FixedBytes + key.Length + path.Length + node.Text.Length + payload.Length);
         byte[]? rented = null;
-        var bytes = length <= StackBytesMax ? stackalloc byte[StackBytesMax] : rented = ArrayPool<byte>.Shared.Rent(length);
+        var bytes = length <= StackBytesMax ? stackalloc byte[StackBytesMax] : rented = LargeBytes.Rent(ArrayPool<byte>.Shared, length);
         bytes = bytes[..length];
 
         var rest = Put(Put(bytes, key), path);

@@ -181,7 +181,8 @@ internal sealed class ItemTreeEditor
             var size = _offsets[i] - _offsets[from];
             var isLast = i == _offsets.Count - 1;
             if (!isLast && size < target && size + _offsets[i + 1] - _offsets[i] <= ItemTree.LeafBytesMax) continue;
-            output.Add(new Node(bytes[_offsets[from].._offsets[i]], from == 0 ? separator : SeparatorAt(bytes, from)));
+            var piece = size == bytes.Length ? bytes : LargeBytes.CopyOf(bytes.AsSpan(_offsets[from], size));
+            output.Add(new Node(piece, from == 0 ? separator : SeparatorAt(bytes, from)));
             from = i;
         }
     }

@@ -108,7 +108,7 @@ public sealed class JoinedDelta : LoggedDelta
         error = reader.Error;
         if (reader.Failed) return false;
         var isWhole = MemoryMarshal.TryGetArray(memory, out var segment) && segment.Array!.Length == memory.Length;
-        var bytes = isWhole ? segment.Array! : memory.ToArray();
+        var bytes = isWhole ? segment.Array! : LargeBytes.CopyOf(memory.Span);
         var key = keys?.Intern(input.Slice(keyOffset, keyLength)) ?? Key.OfFlat(input.Slice(keyOffset, keyLength));
         delta = new JoinedDelta(bytes, key, slots, dotsOffset, itemsOffset, placesOffset);
         return true;

@@ -75,6 +75,6 @@ public readonly record struct Record(RecordKind Kind, ReadOnlyMemory<byte> Bytes
     {
         var kind = reader.ReadByte();
         if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Unconfirmed) reader.Fail("the kind of a record, 1 to 14");
-        return new Record((RecordKind)kind, reader.ReadPrefixed().ToArray());
+        return new Record((RecordKind)kind, LargeBytes.CopyOf(reader.ReadPrefixed()));
     }
 }

@@ -50,7 +50,7 @@ internal sealed class AuditRepairs(DurableState durable, PendingChanges pending,
         await ItemCodec.Write(body, await union.ToTree(), ids, slicer);
         head.WriteByte(Version);
         ids.Write(head);
-        return new Record(RecordKind.AuditRepair, (byte[])[.. head.Written, .. body.Written]);
+        return new Record(RecordKind.AuditRepair, LargeBytes.Join(head.Written, body.Written));
     }
 
     /// <summary>Stages a repair if the key has not changed since it was compared.</summary>

@@ -112,7 +112,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
         ids.Write(head);
         head.WriteBytes(clocks.Written);
         head.WriteCount(count);
-        return new Record(RecordKind.KeyStates, (byte[])[.. head.Written, .. entries]);
+        return new Record(RecordKind.KeyStates, LargeBytes.Join(head.Written, entries));
     }
 
     /// <summary>The state of one key.</summary>

@@ -34,7 +34,7 @@ internal static class LogState
         {
             var kind = reader.ReadByte();
             var bytes = reader.ReadPrefixed();
-            var delta = kind == 0 ? null : ReadDelta(kind, bytes.ToArray(), durable);
+            var delta = kind == 0 ? null : ReadDelta(kind, LargeBytes.CopyOf(bytes), durable);
             if (kind > 0 && delta is null) reader.Fail("a delta");
             if (kind == 0 && !Key.IsFlat(bytes)) reader.Fail("the flat form of a key");
             var dots = table.Resolve(DotSet.Read(ref reader));
@@ -74,7 +74,7 @@ internal static class LogState
             head.WriteByte(Version);
             stable.Write(head);
             head.WriteCount(count);
-            byte[] bytes = [.. head.Written, .. body.Written];
+            var bytes = LargeBytes.Join(head.Written, body.Written);
             body.Clear();
             (stable, count) = (DotSet.Empty, 0);
             return new Record(RecordKind.LogState, bytes);

@@ -30,7 +30,7 @@ internal sealed record TransferChunk(ulong Transfer, int From, int Next, (Key Ke
         if (hasNext) head.WriteCount(next);
         ids.Write(head);
         head.WriteCount(count);
-        return new Record(RecordKind.TransferChunk, (byte[])[.. head.Written, .. entries]);
+        return new Record(RecordKind.TransferChunk, LargeBytes.Join(head.Written, entries));
     }
 
     /// <summary>Returns null if the input is malformed. The cursor then has the error.</summary>

@@ -30,7 +30,8 @@ internal sealed record EncodedResult(byte[] Bytes) : OperationResult
 {
     /// <summary>A result takes the rest of its message.</summary>
     public static readonly Form<OperationResult> Form = new(
-        (ref reader) => new EncodedResult(reader.ReadBytes(reader.Remaining).ToArray()), (writer, result) => result.Write(writer));
+        (ref reader) => new EncodedResult(LargeBytes.CopyOf(reader.ReadBytes(reader.Remaining))),
+        (writer, result) => result.Write(writer));
 
     public override long Size => Bytes.Length;
 

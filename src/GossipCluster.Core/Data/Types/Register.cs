@@ -134,7 +134,8 @@ internal sealed class RegisterType() : TypeDefinition(DataType.Register)
 
     public override ValueBuilder NewValue() => new RegisterBuilder();
 
-    public override Operation ReadOperation(ref WireReader reader, int depth) => new Operation.Assign(reader.ReadPrefixed().ToArray());
+    public override Operation ReadOperation(ref WireReader reader, int depth) =>
+        new Operation.Assign(LargeBytes.CopyOf(reader.ReadPrefixed()));
 
     public override Sliced<ulong> AddToTag(ulong tag, DataValue value, Slicer slicer)
     {

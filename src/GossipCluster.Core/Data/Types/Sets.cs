@@ -136,7 +136,7 @@ internal static class ElementList
     public static ReadOnlyMemory<byte>[] Read(ref WireReader reader)
     {
         var elements = new ReadOnlyMemory<byte>[reader.ReadCount(1)];
-        for (var i = 0; i < elements.Length && !reader.Failed; i++) elements[i] = reader.ReadPrefixed().ToArray();
+        for (var i = 0; i < elements.Length && !reader.Failed; i++) elements[i] = LargeBytes.CopyOf(reader.ReadPrefixed());
         return elements;
     }
 }

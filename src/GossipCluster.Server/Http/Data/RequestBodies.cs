@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Settings;
@@ -163,7 +164,7 @@ internal sealed class RequestBody(RequestBodies bodies, int bytesMax, int counte
                 _reserved = capacity;
             }
 
-            Array.Resize(ref _bytes, capacity);
+            _bytes = LargeBytes.CopyOf(_bytes, capacity);
         }
 
         arrived.CopyTo(_bytes.AsSpan(_length));

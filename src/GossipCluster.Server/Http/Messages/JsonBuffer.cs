@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Unicode;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Node.Http.Messages;
 
@@ -15,7 +16,7 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
     private static readonly SearchValues<byte> Allowed =
         SearchValues.Create([.. Enumerable.Range(' ', 0x100 - ' ').Where(c => c is not ('"' or '\\')).Select(c => (byte)c)]);
 
-    private byte[] _bytes = ArrayPool<byte>.Shared.Rent(Math.Max(capacity, 512));
+    private byte[] _bytes = LargeBytes.Rent(ArrayPool<byte>.Shared, Math.Max(capacity, 512));
 
     /// <summary>The number of bytes written.</summary>
     public int Length { get; private set; }
@@ -146,7 +147,8 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
     {
         if (_bytes.Length - Length < count)
         {
-            var larger = ArrayPool<byte>.Shared.Rent((int)Math.Min(Array.MaxLength, Math.Max((long)Length + count, 2L * _bytes.Length)));
+            var length = (int)Math.Min(Array.MaxLength, Math.Max((long)Length + count, 2L * _bytes.Length));
+            var larger = LargeBytes.Rent(ArrayPool<byte>.Shared, length);
             _bytes.AsSpan(0, Length).CopyTo(larger);
             ArrayPool<byte>.Shared.Return(_bytes);
             _bytes = larger;

@@ -1,5 +1,6 @@
 using System.Numerics;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Core.Data.Redis.Bitmaps;
@@ -71,7 +72,7 @@ internal static class BitOperation
     {
         var apply = OperatorOf(name);
         var length = sources.Max(source => source.Length);
-        var result = new byte[length + Vector<byte>.Count];
+        var result = LargeBytes.New(length + Vector<byte>.Count);
 
         // After the shortest source, AND has only zeros. Zeros change nothing in the other operations, so no source is filled up.
         if (name == "AND") result.AsSpan(0, sources.Min(source => source.Length)).Fill(byte.MaxValue);

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Redis.Bitmaps;
 
@@ -48,7 +49,7 @@ internal readonly record struct Bitmap(ReadOnlyMemory<byte>? Base, Chunks? Chunk
     /// <summary>A copy of a range. Bytes after the end are 0.</summary>
     public byte[] Copy(int from, int to)
     {
-        var bytes = new byte[to - from];
+        var bytes = LargeBytes.New(to - from);
         foreach (var piece in Pieces(from, to)) piece.Bytes.CopyTo(bytes.AsMemory(piece.Offset - from));
         return bytes;
     }

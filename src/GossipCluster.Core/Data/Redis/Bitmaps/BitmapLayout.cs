@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Redis.Bitmaps;
 
@@ -65,7 +66,7 @@ internal static class BitmapLayout
             if (ChunkOf(name.Bytes.Span[prefix.Length..], register.Value) is { } chunk) pieces.Add(chunk);
         }
 
-        var whole = new byte[pieces.Max(piece => piece.End)];
+        var whole = LargeBytes.New(pieces.Max(piece => piece.End));
         foreach (var piece in pieces) piece.Bytes.CopyTo(whole.AsMemory(piece.Offset));
         return whole;
     }

@@ -1,0 +1,59 @@
+using System.Buffers;
+
+namespace GossipCluster.Core.Wire;
+
+/// <summary>Allocates arrays that can be as large as a value or a message (docs/design.md#0062).</summary>
+/// <remarks>
+/// The garbage collector keeps free memory for small objects, and does not give it up for a large one. So the runtime can refuse an array
+/// of a few megabytes while a third of a small heap is free. These methods then make it release that memory, and try again.
+/// </remarks>
+public static class LargeBytes
+{
+    // By default, the runtime counts objects as large from 85,000 bytes on. A pool rounds a length up to a power of two.
+    private const int SmallBytesMax = 64 << 10;
+
+    /// <summary>A new array of zeros.</summary>
+    public static byte[] New(int length) => length <= SmallBytesMax ? new byte[length] : Allocate(length, pool: null);
+
+    /// <summary>An array from a pool, with at least this length.</summary>
+    public static byte[] Rent(ArrayPool<byte> pool, int length) => length <= SmallBytesMax ? pool.Rent(length) : Allocate(length, pool);
+
+    /// <summary>A new array with these bytes.</summary>
+    public static byte[] CopyOf(ReadOnlySpan<byte> bytes) => bytes.Length <= SmallBytesMax ? bytes.ToArray() : CopyOf(bytes, bytes.Length);
+
+    /// <summary>A new array of this length that starts with these bytes.</summary>
+    public static byte[] CopyOf(ReadOnlySpan<byte> bytes, int length)
+    {
+        var copy = New(length);
+        bytes.CopyTo(copy);
+        return copy;
+    }
+
+    /// <summary>A new array with one part after the other.</summary>
+    public static byte[] Join(ReadOnlySpan<byte> first, ReadOnlySpan<byte> second)
+    {
+        var joined = CopyOf(first, checked(first.Length + second.Length));
+        second.CopyTo(joined.AsSpan(first.Length));
+        return joined;
+    }
+
+    private static byte[] Allocate(int length, ArrayPool<byte>? pool)
+    {
+        try
+        {
+            return pool?.Rent(length) ?? new byte[length];
+        }
+        catch (OutOfMemoryException) when (IsFree(length))
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+            return pool?.Rent(length) ?? new byte[length];
+        }
+    }
+
+    /// <summary>True if the objects that the last collection kept leave so many bytes of the heap.</summary>
+    private static bool IsFree(int length)
+    {
+        var collection = GC.GetGCMemoryInfo();
+        return collection.HeapSizeBytes - collection.FragmentedBytes + length <= collection.TotalAvailableMemoryBytes;
+    }
+}

@@ -1,0 +1,24 @@
+using System.Buffers;
+using GossipCluster.Core.Wire;
+
+namespace GossipCluster.Core.Tests.Wire;
+
+/// <summary><c>LargeBufferSpec</c> tests the second attempt, which needs a process with a small heap.</summary>
+public sealed class LargeBytesTests
+{
+    [Theory]
+    [InlineData(0)]
+    [InlineData(65_536)]
+    [InlineData(65_537)]
+    public void Small_and_large_arrays_have_the_given_bytes(int length)
+    {
+        var bytes = new byte[length];
+        new Random(length).NextBytes(bytes);
+
+        Assert.Equal(new byte[length], LargeBytes.New(length));
+        Assert.Equal(bytes, LargeBytes.CopyOf(bytes));
+        Assert.Equal([.. bytes, 0, 0], LargeBytes.CopyOf(bytes, length + 2));
+        Assert.Equal([7, .. bytes], LargeBytes.Join([7], bytes));
+        Assert.InRange(LargeBytes.Rent(ArrayPool<byte>.Create(), length).Length, length, 2 * length);
+    }
+}
