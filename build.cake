@@ -42,7 +42,7 @@ var releases = new Dictionary<string, string>
     ["0.3"] = "cab719bd",
     ["0.4"] = "09c25cd7",
     ["0.5"] = "aed5f6f7",
-    ["0.6"] = "be899e65",
+    ["0.6"] = "ef30cfa3",
 };
 
 // Accepts a release, as 0.3 or 0.3.0, or any name that git has for a commit.
