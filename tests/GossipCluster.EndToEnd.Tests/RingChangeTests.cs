@@ -3,13 +3,14 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.EndToEnd.Tests;
 
 /// <summary>Changes of the ring while clients write and read: nothing is lost, and nodes delete the data that they hand off.</summary>
+/// <remarks>Each test runs alone. Beside other clusters, its hundred clients would time out before the ring changes.</remarks>
 public sealed class RingChangeTests : ClusterTest
 {
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(120);
     private static readonly TimeSpan Before = Load.Duration / 8;
     private static readonly TimeSpan After = Load.Duration / 8;
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task A_node_joins_under_load()
     {
         TakesLong();
@@ -30,7 +31,7 @@ public sealed class RingChangeTests : ClusterTest
         foreach (var node in cluster) await load.AssertNothingLostAsync(node, Cancel);
     }
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task A_node_that_leaves_under_load_hands_off_its_data_and_can_be_stopped()
     {
         TakesLong();
@@ -59,7 +60,7 @@ public sealed class RingChangeTests : ClusterTest
         }
     }
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task A_dead_node_is_replaced_by_one_with_the_same_name_and_an_empty_disk()
     {
         TakesLong();
@@ -81,7 +82,7 @@ public sealed class RingChangeTests : ClusterTest
         await AssertHasAllAsync(load, dead, cluster[0], cluster[1]);
     }
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task A_dead_node_is_removed_and_a_new_one_replaces_it()
     {
         TakesLong();
@@ -104,7 +105,7 @@ public sealed class RingChangeTests : ClusterTest
         await AssertHasAllAsync(load, newcomer, cluster[0], cluster[1]);
     }
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task A_change_of_weight_under_load_moves_only_the_difference()
     {
         TakesLong();

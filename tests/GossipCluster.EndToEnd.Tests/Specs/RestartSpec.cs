@@ -47,7 +47,9 @@ public sealed class RestartSpec : MultiNodeSpec
         foreach (var node in cluster) Assert.Equal(2, (await node.Client.Counters.ReadAsync("pages", "home", cancel: Cancel)).Value);
     }
 
-    [Fact(DisplayName = "During a rolling restart under load, no request fails if clients retry once on another node")]
+    [Fact(
+        DisplayName = "During a rolling restart under load, no request fails if clients retry once on another node",
+        DisableParallelization = true)]
     public async Task A_rolling_restart()
     {
         TakesLong();
