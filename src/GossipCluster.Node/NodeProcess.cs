@@ -26,8 +26,14 @@ internal static partial class NodeProcess
         if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable("HOME")) && !OperatingSystem.IsWindows())
             Environment.SetEnvironmentVariable("HOME", Path.GetFullPath(settings.Options.Data));
         using var keepAlive = CollectorKeepAlive.Start();
+        return await HostAsync(settings, adapt: null, cancel);
+    }
+
+    /// <summary>The part of <see cref="RunAsync"/> that changes nothing in the process, so that several nodes can share one.</summary>
+    public static async Task<int> HostAsync(NodeSettings settings, Action<WebApplicationBuilder>? adapt, CancellationToken cancel)
+    {
         var exit = new ExitCode();
-        await using var app = NodeHost.Build(settings, exit);
+        await using var app = NodeHost.Build(settings, exit, adapt: adapt);
         var log = app.Services.GetRequiredService<ILogger<NodeRuntime>>();
         app.Lifetime.ApplicationStopping.Register(() => SayStopping(log));
         try

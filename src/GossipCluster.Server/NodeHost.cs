@@ -36,7 +36,9 @@ internal static partial class NodeHost
     /// <param name="settings">Validated settings.</param>
     /// <param name="exit">Receives the exit code if it is not 0.</param>
     /// <param name="embedder">The application in which the node runs; null if the node has its own process.</param>
-    public static WebApplication Build(NodeSettings settings, ExitCode exit, IEmbedder? embedder = null)
+    /// <param name="adapt">Changes the host before it is built. Tests that run several nodes in one process give each its own log.</param>
+    public static WebApplication Build(
+        NodeSettings settings, ExitCode exit, IEmbedder? embedder = null, Action<WebApplicationBuilder>? adapt = null)
     {
         var options = settings.Options;
         var http = WithPort(new Uri(options.Http));
@@ -96,6 +98,7 @@ internal static partial class NodeHost
         builder.Services.AddSingleton(services => new NodeRuntime(services, http));
         builder.Services.AddHostedService(services => services.GetRequiredService<NodeRuntime>());
 
+        adapt?.Invoke(builder);
         var app = builder.Build();
         Configure(store.Profile.Slow, settings, app.Services.GetRequiredService<ILoggerFactory>());
         if (options.Open) SayOpen(app.Services.GetRequiredService<ILogger<NodeRuntime>>());

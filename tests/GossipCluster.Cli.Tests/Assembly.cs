@@ -1,5 +1,4 @@
-using Xunit.Sdk;
 using Xunit.v3;
 
-// Many tests start processes. Running them one after another takes no longer, and no test delays another.
-[assembly: Parallelization(Mode = ParallelMode.None)]
+// Many tests wait for their nodes, so more run in parallel than there are processors. ClusterTurn limits the load.
+[assembly: Parallelization(MaxThreads = 3)]

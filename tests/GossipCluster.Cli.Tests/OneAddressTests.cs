@@ -67,7 +67,7 @@ public sealed class OneAddressTests : ClusterTest
             ["GOSSIPCLUSTER__PARTITIONS"] = "8",
             ["GOSSIPCLUSTER__SEEDS_TO_FORM"] = "3",
         };
-        _cluster = Start(3, new ClusterPlan { IsPatient = true, Environment = environment, LauncherOf = _ => withHttps });
+        _cluster = Start(3, new ClusterPlan { Environment = environment, LauncherOf = _ => withHttps });
         return certificate;
     }
 

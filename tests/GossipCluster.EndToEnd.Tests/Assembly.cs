@@ -1,5 +1,6 @@
 using Xunit.Sdk;
 using Xunit.v3;
 
-// These tests mostly wait for processes, so they run in parallel. Tests that measure something or load a cluster fully set DisableParallelization.
-[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 3)]
+// These tests mostly wait for their nodes, so many run in parallel. ClusterTurn limits the load.
+// A test that loads its nodes fully sets DisableParallelization.
+[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 10)]

@@ -21,7 +21,7 @@ public sealed class AuditTests : ClusterTest
         TakesLong();
         var config = Path.Combine(Path.GetTempPath(), $"gossip-damage-{Guid.NewGuid():N}.conf");
         await File.WriteAllTextAsync(config, "gossip-cluster.testing.damage.enabled = on", Cancel);
-        var cluster = Start(3, null, "--config", config);
+        var cluster = Start(3, new ClusterPlan { Processes = ["n2"], Extra = ["--config", config] });
         await cluster.WaitRingCompleteAsync(Recovery, Cancel);
         var all = new WriteOptions { W = Quorum.All };
         for (var number = 0; number < Keys; number++)

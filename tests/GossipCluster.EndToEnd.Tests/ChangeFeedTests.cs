@@ -38,7 +38,7 @@ public sealed class ChangeFeedTests(SharedCluster shared) : ClusterTest
     public async Task A_watch_resumes_on_another_node()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n1"] });
         using var client = new GossipClusterClient(cluster.Select(node => node.Url.ToString()).ToArray());
         await using var feed = new Feed(client, new DataKey("counters", "pages", null), new WatchOptions(), Cancel);
         await feed.ReadyAsync(Patience);
@@ -66,7 +66,7 @@ public sealed class ChangeFeedTests(SharedCluster shared) : ClusterTest
     public async Task A_watcher_receives_all_keys_again_if_no_node_knows_what_has_changed_since_its_position()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(1, new ClusterPlan());
+        var cluster = await StartCompleteAsync(1, new ClusterPlan { Processes = ["n1"] });
         var (client, bucket) = (cluster[0].Client, new DataKey("counters", "pages", null));
         string? position;
         await using (var first = new Feed(client, bucket, new WatchOptions(), Cancel))

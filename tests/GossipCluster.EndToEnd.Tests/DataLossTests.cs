@@ -17,7 +17,7 @@ public sealed class DataLossTests : ClusterTest
     public async Task A_primary_that_loses_its_disk_between_writes_and_a_delete_neither_loses_nor_restores_elements()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         for (var round = 0; round < 2; round++)
         {
             await EachKeyAsync(key => Sets(cluster, 2).AddAsync("b", key, $"first-{round}", new WriteOptions { W = Quorum.All }, Cancel));
@@ -41,7 +41,7 @@ public sealed class DataLossTests : ClusterTest
     public async Task A_fallback_that_loses_its_disk_twice_loses_only_what_no_other_node_had()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(nodes: 4);
+        var cluster = await StartCompleteAsync(4, new ClusterPlan { Processes = ["n2", "n4"] });
         await EachKeyAsync(key => Sets(cluster, 0).AddAsync("b", key, "before", new WriteOptions { W = Quorum.All }, Cancel));
         await cluster[1].KillAsync();
         for (var round = 0; round < 2; round++)

@@ -19,6 +19,7 @@ public sealed class DoctorMachineSpec : ClusterTest
         var disk = new OwnDisk("n3", DiskMegabytes);
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
+            Processes = ClusterPlan.EveryNode,
             LinkFaults = true,
             Disk = disk,
             EnvironmentOf = name => (name == "n2" ? wrong : right).Environment,

@@ -17,7 +17,7 @@ public sealed class DoctorSpec : ClusterTest
     {
         TakesLong();
         await File.WriteAllTextAsync(_config, "gossip-cluster.testing.damage.enabled = on", Cancel);
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { LinkFaults = true, Extra = ["--config", _config] });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"], LinkFaults = true, Extra = ["--config", _config] });
         var (one, two, three) = (cluster[0], cluster[1], cluster[2]);
         await cluster.Client.Sets.AddAsync("b", "k", "x", new WriteOptions { W = Quorum.All }, Cancel);
         await Doctor.FindsAsync(one, [], Cancel);

@@ -7,10 +7,10 @@ public sealed class KillTests : ClusterTest
 {
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(60);
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task Killing_one_node_under_load_loses_no_acknowledged_write_and_fails_only_its_own_requests()
     {
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n2"] });
         using var load = new Load(cluster, Cancel);
         await load.RunUntilAsync(Load.Duration / 3, Cancel);
         var victim = cluster[1];
@@ -30,11 +30,11 @@ public sealed class KillTests : ClusterTest
         await load.AssertNothingLostAsync(victim, Cancel);
     }
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task Killing_all_nodes_at_once_under_load_loses_no_acknowledged_write()
     {
         TakesLong(inEveryFifth: true);
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         var kills = int.TryParse(Environment.GetEnvironmentVariable("GOSSIPCLUSTER_KILLS"), System.Globalization.CultureInfo.InvariantCulture, out var count) ? count : 1;
         List<Load> loads = [];
         while (loads.Count < kills)
@@ -63,7 +63,7 @@ public sealed class KillTests : ClusterTest
     public async Task A_large_key_survives_kills_during_its_writes_and_is_transferred_to_an_empty_node()
     {
         TakesLong(inEveryFifth: true);
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         var (majority, one) = (new WriteOptions { Timeout = TimeSpan.FromSeconds(30) }, new ReadOptions { R = Quorum.One, Timeout = TimeSpan.FromSeconds(30) });
         await cluster[0].Client.Sets.UpdateAsync("b", "large", Operation.Add(Elements(0)), majority, Cancel);
         await cluster[1].Client.Sets.UpdateAsync("b", "large", Operation.Add(Elements(1)), majority, Cancel);
@@ -92,7 +92,7 @@ public sealed class KillTests : ClusterTest
     public async Task A_node_that_was_down_serves_what_was_written_in_the_meantime()
     {
         TakesLong(inEveryFifth: true);
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         await cluster[0].Client.Sets.AddAsync("carts", "alice", "milk", new WriteOptions { W = Quorum.All }, Cancel);
         await cluster[2].KillAsync();
         await cluster[0].Client.Sets.AddAsync("carts", "alice", "tea", cancel: Cancel);

@@ -10,7 +10,7 @@ public sealed class LargeKeyTests : ClusterTest
     public async Task A_node_that_was_away_receives_keys_of_several_megabytes_and_never_reports_them_as_missing()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         var away = cluster[2];
         using var http = new HttpClient();
         var elements = string.Join(',', Enumerable.Range(0, 100_000).Select(number => $"\"{number:d10}-{new string('x', 53)}\""));

@@ -13,7 +13,7 @@ public sealed class OperatorsDaySpec : ClusterTest
     public async Task An_operator_repairs_grows_and_shrinks_a_cluster_with_the_command_line()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         var desk = cluster[0];
         await WaitAsync(desk, "doctor");
 

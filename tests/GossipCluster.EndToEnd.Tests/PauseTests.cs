@@ -4,11 +4,11 @@ namespace GossipCluster.EndToEnd.Tests;
 
 public sealed class PauseTests : ClusterTest
 {
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task A_hanging_node_delays_requests_only_until_the_others_notice_it_and_no_request_fails()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         var (hanging, living) = (cluster[2], new[] { cluster[0], cluster[1] });
         using var load = new Load(living, Cancel);
         await load.RunUntilAsync(Load.Duration / 4, Cancel);
@@ -35,7 +35,7 @@ public sealed class PauseTests : ClusterTest
     public async Task The_first_reads_after_a_long_pause_of_their_node_have_the_writes_of_the_others()
     {
         TakesLong();
-        var cluster = Start(3, new ClusterPlan { Redis = true });
+        var cluster = Start(3, new ClusterPlan { Processes = ["n3"], Redis = true });
         await cluster.WaitRingCompleteAsync(TimeSpan.FromSeconds(180), Cancel);
         var (paused, other) = (cluster[2], cluster[0]);
         using var reader = await RedisClient.ConnectAsync(paused.RedisPort);
@@ -61,7 +61,7 @@ public sealed class PauseTests : ClusterTest
     public async Task An_element_that_was_added_while_its_coordinator_hung_and_was_then_removed_does_not_return()
     {
         TakesLong();
-        var cluster = Start(4);
+        var cluster = Start(4, new ClusterPlan { Processes = ["n2"] });
         await cluster.WaitRingCompleteAsync(TimeSpan.FromSeconds(180), Cancel);
         var (hanging, asked) = (cluster[1], cluster[3]);
         var keys = Enumerable.Range(0, 100).Select(number => string.Create(System.Globalization.CultureInfo.InvariantCulture, $"k{number}")).ToArray();

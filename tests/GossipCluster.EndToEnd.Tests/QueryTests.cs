@@ -25,7 +25,7 @@ public sealed class QueryTests : ClusterTest
     public async Task Queries_show_all_writes_while_an_index_is_added_and_nodes_die_split_and_join()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n3"] });
         await PatchAsync(cluster[0], Keys, round: 0);
 
         await AddIndexesUnderLoadAsync(cluster);
@@ -90,7 +90,7 @@ public sealed class QueryTests : ClusterTest
         await SendAsync(node, HttpMethod.Put, $"{Orders}/props", """{"props":{"w":1}}""");
         await PatchAsync(node, Keys, round: 0);
         Assert.Equal(0, (await GossipCli.RunAsync(node, ["backup", "create", folder], Cancel)).ExitCode);
-        await node.KillAsync();
+        await node.StopAsync();
         await node.RestartAsync(emptyDisk: true);
         await node.WaitReadyAsync(Patience, Cancel);
 

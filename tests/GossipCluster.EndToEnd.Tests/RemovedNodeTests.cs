@@ -6,7 +6,7 @@ namespace GossipCluster.EndToEnd.Tests;
 public sealed class RemovedNodeTests : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     [Fact]
     public async Task Nodes_that_leave_and_return_on_empty_disks_one_after_another_keep_the_data()
@@ -31,7 +31,7 @@ public sealed class RemovedNodeTests : ClusterTest
     public async Task Channels_and_scripts_reach_a_node_that_restarts_while_a_removed_one_is_dead()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n3"] });
         await cluster[2].KillAsync();
         await Operator.LeaveAsync(cluster[0], cluster[2].Name, Cancel);
         await cluster[1].StopAsync();

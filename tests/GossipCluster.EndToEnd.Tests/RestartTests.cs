@@ -46,7 +46,7 @@ public sealed class RestartTests : ClusterTest
     public async Task A_node_that_restarts_with_another_address_keeps_its_data_and_its_place_in_the_ring()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         await cluster[2].Client.Counters.IncrementAsync("pages", "home", 7, new WriteOptions { W = Quorum.All }, Cancel);
         await cluster[2].KillAsync();
 
@@ -70,12 +70,12 @@ public sealed class RestartTests : ClusterTest
     /// The client knows only this node, like a client behind a service address. As soon as the node listens, it forwards requests for data
     /// that it does not serve yet.
     /// </summary>
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task A_node_that_is_killed_and_started_five_times_under_load_answers_data_requests_as_soon_as_it_listens()
     {
         TakesLong();
         const int RefusalsMax = 10;
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n2"] });
         var victim = cluster[1];
         await victim.Client.Counters.IncrementAsync("restarts", "done", cancel: Cancel);
         using var load = new Load([cluster[0], cluster[2]], Cancel);

@@ -3,7 +3,6 @@ using GossipCluster.MultiNode.TestKit;
 namespace GossipCluster.EndToEnd.Tests;
 
 /// <summary>Changes of the ring while clients write and read: nothing is lost, and nodes delete the data that they hand off.</summary>
-/// <remarks>Each test runs alone. Beside other clusters, its hundred clients would time out before the ring changes.</remarks>
 public sealed class RingChangeTests : ClusterTest
 {
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(120);
@@ -64,7 +63,7 @@ public sealed class RingChangeTests : ClusterTest
     public async Task A_dead_node_is_replaced_by_one_with_the_same_name_and_an_empty_disk()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         var dead = cluster[2];
         using var load = new Load([cluster[0], cluster[1]], Cancel, reads: true);
         await load.RunUntilAsync(Before, Cancel);
@@ -86,7 +85,7 @@ public sealed class RingChangeTests : ClusterTest
     public async Task A_dead_node_is_removed_and_a_new_one_replaces_it()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n1", "n2", "n3"] });
         var dead = cluster[2];
         using var load = new Load([cluster[0], cluster[1]], Cancel, reads: true);
         await load.RunUntilAsync(Before, Cancel);

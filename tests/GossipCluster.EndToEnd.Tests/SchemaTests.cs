@@ -63,7 +63,7 @@ public sealed class SchemaTests(SharedCluster shared) : ClusterTest
     public async Task A_node_that_was_away_receives_the_types_that_were_created_in_the_meantime()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         await cluster[2].KillAsync();
         await Eventually.TrueAsync(
             async token => (await cluster[0].Client.MembersAsync(token)).Any(member => member.Name == cluster[2].Name && member.Reachable) ? "the other nodes still reach it" : null, Patience, Cancel);

@@ -13,7 +13,7 @@ public sealed class SelfHealingTests : ClusterTest
     public async Task A_node_that_was_down_soon_receives_all_writes_that_it_missed()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         await cluster[2].KillAsync();
         await Healing.IncrementAsync(cluster[0], Counters, times: 5, Cancel);
 
@@ -30,7 +30,7 @@ public sealed class SelfHealingTests : ClusterTest
     public async Task A_lost_disk_is_refilled_even_if_the_node_is_killed_during_the_refill()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         await Healing.IncrementAsync(cluster[0], Counters, times: 3, Cancel);
         await Healing.WaitConvergedAsync(cluster, Heal, Cancel);
         await cluster[2].KillAsync();
@@ -57,7 +57,7 @@ public sealed class SelfHealingTests : ClusterTest
     public async Task A_node_with_an_older_disk_reuses_no_dot_and_receives_what_it_missed()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         await Healing.IncrementAsync(cluster[2], Counters, times: 1, Cancel);
         await cluster[2].StopAsync();
         var copy = cluster[2].CopyDisk();
@@ -78,7 +78,7 @@ public sealed class SelfHealingTests : ClusterTest
     public async Task Hints_are_delivered_although_both_nodes_are_killed_during_the_handoff()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(nodes: 4);
+        var cluster = await StartCompleteAsync(4, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         await cluster[1].KillAsync();
         await Healing.IncrementAsync(cluster[0], Counters, times: 3, Cancel);
         foreach (var node in cluster.Where(node => node.IsRunning)) await Healing.OrderAsync(node, "hints/pause", Cancel);
@@ -111,7 +111,7 @@ public sealed class SelfHealingTests : ClusterTest
     public async Task A_convergence_request_names_the_node_that_lacks_a_write_until_all_have_it()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         await cluster[2].PauseAsync();
         var token = await cluster[0].Client.Sets.AddAsync("carts", "alice", "milk", cancel: Cancel);
 

@@ -24,7 +24,7 @@ public sealed class ShopOutboxTests : IDisposable
     public async Task Confirmations_are_sent_after_their_worker_was_away_while_all_nodes_restarted()
     {
         LongTests.Require();
-        using var turn = ClusterTurn.Take();
+        using var turn = ClusterTurn.ForProcesses(3);
         using var ports = PortRange.Take();
         string[] shops = [.. Enumerable.Range(ports.First, 3).Select(port => $"http://127.0.0.1:{port}")];
 

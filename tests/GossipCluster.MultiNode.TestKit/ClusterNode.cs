@@ -4,21 +4,24 @@ using GossipCluster.Commands.Security;
 
 namespace GossipCluster.MultiNode.TestKit;
 
-/// <summary>A node process of a cluster under test. Tests can stop, pause and restart it.</summary>
+/// <summary>A node of a cluster under test. Tests can stop and restart it, and kill or pause it if it has its own process.</summary>
 public sealed class ClusterNode : IAsyncDisposable
 {
     private static readonly TimeSpan StopPatience = TimeSpan.FromSeconds(20);
 
     private readonly string _logFile;
-    private NodeBinary _binary;
+    private readonly List<INodeRun> _runs = [];
+    private readonly List<string> _unexpectedEnds = [];
+    private string? _binary;
     private NodeSettings _settings;
     private PortLease _http;
     private PortLease _remote;
     private PortLease? _redis;
-    private NodeProcess? _process;
+    private bool _isEndExpected;
+    private int _logLengthAtStart;
     private GossipClusterClient _client;
 
-    internal ClusterNode(NodeBinary binary, string name, string folder, string loopback, NetworkHost? host = null)
+    internal ClusterNode(string? binary, string name, string folder, string loopback, NetworkHost? host = null)
     {
         _binary = binary;
         _logFile = Path.Combine(folder, $"{name}.log");
@@ -51,8 +54,8 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>Process id of the last start.</summary>
     public int ProcessId => Process.Id;
 
-    /// <summary>Whether the process exists, even if paused.</summary>
-    public bool IsRunning => _process is { HasExited: false };
+    /// <summary>Whether the node has started and not ended. It may be paused.</summary>
+    public bool IsRunning => _runs is [.., { HasExited: false }];
 
     /// <summary>A client for only this node. A restart can replace the client.</summary>
     public GossipClusterClient Client => _client;
@@ -60,25 +63,49 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>The administrator's token; null if the node asks for none.</summary>
     public string? Token => _client.Options.Token;
 
-    /// <summary>Completes with the exit code.</summary>
-    public Task<int> Exited => Process.Exited;
+    internal string LogPath => _logFile;
 
-    internal string LogFile => _logFile;
+    /// <summary>All starts of the node.</summary>
+    internal IReadOnlyList<INodeRun> Runs => _runs;
 
-    private NodeProcess Process => _process ?? throw new InvalidOperationException($"{Name} was never started.");
+    /// <summary>Whether the plan gives the node its own process, even if it could share that of the tests.</summary>
+    internal bool IsProcessByPlan { get; set; }
+
+    /// <summary>Whether a start would now create a process.</summary>
+    internal bool NeedsProcess => IsProcessByPlan
+        || _binary is not null
+        || _settings.Launcher.Count > 0
+        || EnvironmentAtStart().Keys.Any(name => !IsSetting(name));
+
+    private INodeRun Run => _runs is [.., var last] ? last : throw new InvalidOperationException($"{Name} was never started.");
+
+    private ProcessRun Process => Run as ProcessRun ?? throw new InvalidOperationException(
+        $"{Name} runs in the process of the tests. Add it to {nameof(ClusterPlan)}.{nameof(ClusterPlan.Processes)}.");
+
+    /// <summary>Waits until the node has ended, and returns its exit code. Without this call, a node that ends by itself fails the test.</summary>
+    public Task<int> ExitCodeAsync(TimeSpan within, CancellationToken cancel = default)
+    {
+        _isEndExpected = true;
+        return Run.Exited.WaitAsync(within, cancel);
+    }
 
     /// <summary>SIGKILL: no clean shutdown.</summary>
-    public Task KillAsync() => Process.KillAsync();
+    public async Task KillAsync()
+    {
+        var process = Process;
+        await ExpectEndAsync();
+        await process.KillAsync();
+    }
 
-    /// <summary>Sends SIGTERM and waits for the exit. Fails if the node must be killed.</summary>
+    /// <summary>Stops the node in order, as SIGTERM does. Fails if that takes too long.</summary>
     public Task StopAsync() => StopAsync(StopPatience);
 
     /// <inheritdoc cref="StopAsync()"/>
     public async Task StopAsync(TimeSpan patience)
     {
-        Platform.RequireUnix("signals");
-        if (await Process.StopAsync(patience)) return;
-        throw new InvalidOperationException($"{Name} did not stop within {patience.TotalSeconds} s of SIGTERM and was killed.");
+        await ExpectEndAsync();
+        if (await Run.StopAsync(patience)) return;
+        throw new InvalidOperationException($"{Name} did not stop within {patience.TotalSeconds} s.");
     }
 
     /// <summary>SIGSTOP: the node looks like a machine that hangs. Connections stay open, but nothing answers.</summary>
@@ -105,7 +132,7 @@ public sealed class ClusterNode : IAsyncDisposable
     public async Task RestartAsync(bool otherPorts = false, bool emptyDisk = false, string? disk = null, string? host = null)
     {
         if (IsRunning) throw new InvalidOperationException($"{Name} is running; kill or stop it first.");
-        if (_process is not null) await _process.DisposeAsync();
+        await EndRunAsync();
         if ((emptyDisk || disk is not null) && Directory.Exists(_settings.DataFolder)) Directory.Delete(_settings.DataFolder, recursive: true);
         if (disk is not null) CopyFolder(disk, _settings.DataFolder);
         if (otherPorts)
@@ -127,12 +154,13 @@ public sealed class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>Later starts use this GossipCluster.Node.dll. Null: the node from the same build.</summary>
-    public void Install(string? binary) => _binary = new NodeBinary(binary ?? ProcessCluster.BuiltAlong);
+    public void Install(string? binary) => _binary = binary;
 
     /// <summary>A node with the same name and a copy of the disk, on other ports. Start it with <see cref="RestartAsync"/>.</summary>
     public ClusterNode Clone()
     {
         var clone = new ClusterNode(_binary, Name, $"{DataFolder}-clone", _settings.Host) { EnvironmentAtStart = EnvironmentAtStart };
+        clone.IsProcessByPlan = IsProcessByPlan;
         CopyFolder(CopyDisk(), clone.DataFolder);
         clone.Prepare(_settings.Seeds, _settings.Extra, launcher: [], servesRedis: false);
         clone.UseTimeout(_client.Options.RequestTimeout);
@@ -152,21 +180,22 @@ public sealed class ClusterNode : IAsyncDisposable
     public Task WaitReadyAsync(TimeSpan within, CancellationToken cancel = default) => Eventually.TrueAsync(
         async token =>
         {
-            if (!IsRunning) throw new InvalidOperationException($"{Name} ended with exit code {await Exited}.");
+            if (!IsRunning) throw new InvalidOperationException($"{Name} ended with exit code {await Run.Exited}.");
             var readiness = await _client.ReadinessAsync(token);
             return readiness.IsReady ? null : $"{Name}: {readiness.Sentence}";
         },
         within,
         cancel);
 
-    /// <summary>The last lines of the log.</summary>
-    public IReadOnlyList<string> LogTail(int lines) => _process?.Tail(lines) ?? [];
+    /// <summary>The last lines that the node has logged since its last start.</summary>
+    public IReadOnlyList<string> LogTail(int lines) =>
+        [.. LogFile.Read(_logFile)[_logLengthAtStart..].Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries).TakeLast(lines)];
 
-    /// <summary>Kills the process and releases its ports.</summary>
+    /// <summary>Ends the node and releases its ports.</summary>
     public async ValueTask DisposeAsync()
     {
         _client.Dispose();
-        if (_process is not null) await _process.DisposeAsync();
+        await EndRunAsync();
         _http.Dispose();
         _remote.Dispose();
         _redis?.Dispose();
@@ -180,6 +209,34 @@ public sealed class ClusterNode : IAsyncDisposable
     }
 
     internal Func<IReadOnlyDictionary<string, string>> EnvironmentAtStart { get; set; } = () => new Dictionary<string, string>(StringComparer.Ordinal);
+
+    /// <summary>What has gone wrong with the node although the test did not ask for it. Call it before the node is disposed.</summary>
+    internal async Task<IReadOnlyList<string>> FailuresAsync(bool partsMayFail)
+    {
+        await ExpectEndAsync();
+        var failure = partsMayFail ? null : NodeFailures.FirstIn(LogFile.Read(_logFile));
+        return failure is null ? _unexpectedEnds : [.. _unexpectedEnds, $"A part of {Name} failed:\n{failure}"];
+    }
+
+    private static bool IsSetting(string variable) =>
+        variable.StartsWith("GOSSIPCLUSTER__", StringComparison.Ordinal) || variable == "GOSSIPCLUSTER_TESTING";
+
+    /// <summary>The test is about to end the node. If the node has already ended by itself, that is a failure.</summary>
+    private async Task ExpectEndAsync()
+    {
+        var wasExpected = _isEndExpected;
+        _isEndExpected = true;
+        if (wasExpected || _runs is not [.., { HasExited: true } run]) return;
+
+        var exitCode = await run.Exited;
+        _unexpectedEnds.Add($"{Name} ended by itself, with exit code {exitCode}:\n{string.Join('\n', LogTail(12))}");
+    }
+
+    private async Task EndRunAsync()
+    {
+        await ExpectEndAsync();
+        if (_runs is [.., var last]) await last.DisposeAsync();
+    }
 
     private static void CopyFolder(string from, string to)
     {
@@ -201,7 +258,11 @@ public sealed class ClusterNode : IAsyncDisposable
         var secret = environment.GetValueOrDefault("GOSSIPCLUSTER__CLUSTER_SECRET");
         var token = secret is null || environment.ContainsKey("GOSSIPCLUSTER__OPEN") ? null : AdminToken.Of(ClusterSecret.TryParse(secret)!)[0];
         if (token != Token) UseClient(token);
-        _process = NodeProcess.Start(_binary, _settings with { Environment = environment }, _logFile);
+        var settings = _settings with { Environment = environment };
+        _logLengthAtStart = LogFile.Read(_logFile).Length;
+        var program = new NodeBinary(_binary ?? ProcessCluster.BuiltAlong);
+        _runs.Add(NeedsProcess ? new ProcessRun(NodeProcess.Start(program, settings, _logFile)) : new HostedRun(settings, _logFile));
+        _isEndExpected = false;
     }
 
     internal void UseTimeout(TimeSpan timeout) => UseClient(_client.Options with { RequestTimeout = timeout });

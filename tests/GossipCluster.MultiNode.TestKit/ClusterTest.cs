@@ -2,14 +2,12 @@ using Xunit;
 
 namespace GossipCluster.MultiNode.TestKit;
 
-/// <summary>A test with real node processes. They end with the test. If the test fails, it prints their logs.</summary>
+/// <summary>A test with whole nodes. They end with the test. If the test fails, it prints their logs.</summary>
 public abstract class ClusterTest : IAsyncLifetime
 {
-    // On two busy cores, five nodes that start at the same time can need more than a minute.
-    internal static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(3);
+    internal static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(1);
 
     private readonly List<ProcessCluster> _clusters = [];
-    private ClusterTurn? _turn;
 
     /// <summary>Cancelled when the test run is cancelled.</summary>
     protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -25,11 +23,17 @@ public abstract class ClusterTest : IAsyncLifetime
         {
             if (failed) TestContext.Current.TestOutputHelper?.WriteLine(cluster.Logs());
             cluster.KeepFolder = failed;
-            await cluster.DisposeAsync();
         }
 
-        _turn?.Dispose();
-        await CleanUpAsync();
+        try
+        {
+            await Task.WhenAll(_clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
+        }
+        finally
+        {
+            await CleanUpAsync();
+        }
+
         GC.SuppressFinalize(this);
     }
 
@@ -43,7 +47,6 @@ public abstract class ClusterTest : IAsyncLifetime
     /// <summary>Starts a cluster and does not wait.</summary>
     protected ProcessCluster Start(int nodes, string? binary = null, params IReadOnlyList<string> extra)
     {
-        _turn ??= ClusterTurn.Take();
         var cluster = ProcessCluster.Start(nodes, binary, extra);
         _clusters.Add(cluster);
         return cluster;
@@ -52,7 +55,6 @@ public abstract class ClusterTest : IAsyncLifetime
     /// <summary>Starts a cluster and does not wait.</summary>
     protected ProcessCluster Start(int nodes, ClusterPlan plan)
     {
-        _turn ??= ClusterTurn.Take();
         var cluster = ProcessCluster.Start(nodes, plan);
         _clusters.Add(cluster);
         return cluster;

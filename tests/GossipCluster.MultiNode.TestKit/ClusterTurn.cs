@@ -1,50 +1,140 @@
+using System.Diagnostics;
 using System.Globalization;
+using Xunit;
+using Xunit.v3;
 
 namespace GossipCluster.MultiNode.TestKit;
 
-/// <summary>A permit to run clusters in a test. All test processes share a few permits, so that no test fails from overload.</summary>
-/// <remarks>A permit is a file lock, which the system releases even if the process crashes. A test takes one permit for all its clusters, which prevents deadlocks.</remarks>
+/// <summary>The permits with which a test runs nodes. All test processes on a machine share them, which limits the load.</summary>
+/// <remarks>
+/// A permit is a file lock, which the system releases even if the process crashes. Only one test at a time collects permits, so small
+/// tests cannot starve a large one. A test that has a turn never waits for another, which prevents deadlocks: it gets what is free.
+/// </remarks>
 public sealed class ClusterTurn : IDisposable
 {
+    /// <summary>The permits of a node in the process of the tests.</summary>
+    public const int ForHostedNode = 1;
+
+    /// <summary>The permits of a node with its own process, which must compile its code again.</summary>
+    public const int ForProcess = 3;
+
+    private const int PermitsOfProcessor = 9;
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
-    private static long _givenBackAt = -1_000_000;
-    private readonly FileStream _lock;
+    private static readonly List<string> Holders = [];
 
-    private ClusterTurn(FileStream @lock) => _lock = @lock;
+    private readonly List<FileStream> _permits = [];
+    private readonly string _folder;
+    private readonly string _holder;
+    private bool _isDisposed;
 
-    // Most tests mainly wait, once their nodes have started. Published nodes start with much less CPU time, so more tests fit.
-    private static int Count => Environment.ProcessorCount * (ProcessCluster.Published is null ? 1 : 2);
+    private ClusterTurn(string folder, string holder) => (_folder, _holder) = (folder, holder);
 
-    /// <summary>Waits for a permit. End the test's clusters before you dispose the permit.</summary>
-    public static ClusterTurn Take()
+    /// <summary>The number of permits.</summary>
+    public static int All => PermitsOfProcessor * Environment.ProcessorCount;
+
+    /// <summary>How long the test waited for this turn.</summary>
+    public TimeSpan Waited { get; private set; }
+
+    /// <summary>The number of permits that this turn has.</summary>
+    public int Count => _permits.Count;
+
+    /// <summary>Waits for the permits of nodes that the test starts as processes. End them before you dispose the turn.</summary>
+    public static ClusterTurn ForProcesses(int count) => Take(count * ForProcess);
+
+    /// <summary>Waits for the permits of a compiler, which keeps a processor busy.</summary>
+    public static ClusterTurn ForCompiler() => Take(PermitsOfProcessor);
+
+    /// <summary>Waits for permits. A test that needs more than there are gets all.</summary>
+    /// <remarks>So does a test with <c>DisableParallelization</c>, which then also runs alone among the tests of other projects.</remarks>
+    public static ClusterTurn Take(int permits)
     {
         LongTests.RequireUnlessQuick();
-        var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "gossip-test-turns")).FullName;
-
-        // Waits after a release, so that other test processes get a permit.
-        if (Environment.TickCount64 - Interlocked.Read(ref _givenBackAt) < 3 * CheckInterval.TotalMilliseconds) Thread.Sleep(3 * CheckInterval);
-        while (true)
-        {
-            for (var turn = 0; turn < Count; turn++)
-            {
-                try
-                {
-                    return new ClusterTurn(new FileStream(Path.Combine(folder, turn.ToString(CultureInfo.InvariantCulture)), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
-                }
-                catch (IOException)
-                {
-                    // Another test has it.
-                }
-            }
-
-            Thread.Sleep(CheckInterval);
-        }
+        var context = TestContext.Current;
+        var holder = context.Test?.UniqueID ?? context.TestCollection?.UniqueID ?? string.Empty;
+        var wanted = context.TestCase is ICoreTestCase { DisableParallelization: true } ? All : permits;
+        return Take(wanted, Path.Combine(Path.GetTempPath(), "gossip-test-permits"), holder, context.CancellationToken);
     }
 
     /// <inheritdoc/>
     public void Dispose()
     {
-        Interlocked.Exchange(ref _givenBackAt, Environment.TickCount64);
-        _lock.Dispose();
+        lock (Holders)
+        {
+            if (_isDisposed) return;
+            _isDisposed = true;
+            Holders.Remove(_holder);
+        }
+
+        foreach (var permit in _permits) permit.Dispose();
+    }
+
+    internal static ClusterTurn Take(int permits, string folder, string holder, CancellationToken cancel)
+    {
+        Directory.CreateDirectory(folder);
+        var turn = new ClusterTurn(folder, holder);
+        var wanted = Math.Min(permits, All);
+        bool hasTurn;
+        lock (Holders)
+        {
+            hasTurn = Holders.Contains(holder);
+            Holders.Add(holder);
+        }
+
+        try
+        {
+            if (hasTurn) turn.Collect(wanted);
+            else turn.WaitFor(wanted, cancel);
+            return turn;
+        }
+        catch
+        {
+            turn.Dispose();
+            throw;
+        }
+    }
+
+    private void WaitFor(int wanted, CancellationToken cancel)
+    {
+        var start = Stopwatch.GetTimestamp();
+        FileStream? collecting;
+        while ((collecting = TryLock("collecting")) is null) Pause(cancel);
+        using (collecting)
+        {
+            while (!Collect(wanted)) Pause(cancel);
+        }
+
+        Waited = Stopwatch.GetElapsedTime(start);
+    }
+
+    /// <summary>Takes free permits. Returns true if the turn has enough.</summary>
+    private bool Collect(int wanted)
+    {
+        for (var number = 0; number < All && _permits.Count < wanted; number++)
+        {
+            var name = number.ToString(CultureInfo.InvariantCulture);
+            if (_permits.Exists(own => Path.GetFileName(own.Name) == name)) continue;
+            if (TryLock(name) is { } permit) _permits.Add(permit);
+        }
+
+        return _permits.Count == wanted;
+    }
+
+    private static void Pause(CancellationToken cancel)
+    {
+        cancel.WaitHandle.WaitOne(CheckInterval);
+        cancel.ThrowIfCancellationRequested();
+    }
+
+    private FileStream? TryLock(string name)
+    {
+        try
+        {
+            return new FileStream(Path.Combine(_folder, name), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 }

@@ -2,17 +2,19 @@ using System.Collections.ObjectModel;
 using System.Diagnostics;
 using System.Text.Json;
 using GossipCluster.Cli.Processes;
+using Xunit;
 
 namespace GossipCluster.MultiNode.TestKit;
 
-/// <summary>Runs <c>gossip dev</c> with three real nodes.</summary>
+/// <summary>Runs <c>gossip dev</c> with three real nodes. Disposing it throws if a node has ended by itself or restarted a part.</summary>
 public sealed class GossipDev : IAsyncDisposable
 {
-    private readonly ClusterTurn _turn = ClusterTurn.Take();
+    private readonly ClusterTurn _turn = ClusterTurn.ForProcesses(3);
     private readonly PortRange _ports = PortRange.Take();
     private readonly PortRange _redisPorts = PortRange.Take();
     private readonly DirectoryInfo _data = Directory.CreateTempSubdirectory("gossip-test-");
     private readonly Process _process;
+    private readonly ClusterUsage _usage;
 
     /// <summary>Starts the command.</summary>
     /// <param name="more">More arguments, for at most three nodes.</param>
@@ -35,8 +37,8 @@ public sealed class GossipDev : IAsyncDisposable
         ];
         var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, UseShellExecute = false };
         start.Environment[NodeBinary.Variable] = ProcessCluster.BuiltAlong;
-        start.Environment[ProcessCluster.TimeoutVariable] = "60s";
         foreach (var (name, value) in environment) start.Environment[name] = value;
+        _usage = new ClusterUsage(_turn.Waited);
         _process = Platform.Start(start);
     }
 
@@ -70,11 +72,17 @@ public sealed class GossipDev : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Platform.End(_process);
+        var events = await _process.StandardOutput.ReadToEndAsync();
         await _process.WaitForExitAsync();
+        var logs = _data.EnumerateFiles("n*.log", SearchOption.AllDirectories).Select(log => LogFile.Read(log.FullName)).ToArray();
+        _usage.Report(logs.Length, hostedStarts: 0, TimeSpan.Zero);
         _process.Dispose();
         _data.Delete(recursive: true);
         _ports.Dispose();
         _redisPorts.Dispose();
         _turn.Dispose();
+
+        Assert.DoesNotContain("stopped by itself", events, StringComparison.Ordinal);
+        Assert.All(logs, log => Assert.Null(NodeFailures.FirstIn(log)));
     }
 }

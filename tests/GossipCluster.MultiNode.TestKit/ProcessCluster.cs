@@ -1,22 +1,25 @@
 using System.Collections;
 using System.Globalization;
 using System.Reflection;
-using GossipCluster.Cli.Processes;
 using GossipCluster.Client;
+using Xunit;
 
 namespace GossipCluster.MultiNode.TestKit;
 
-/// <summary>A cluster of real node processes with its own folder. Disposing it kills the processes and, by default, deletes the folder.</summary>
+/// <summary>A cluster of whole nodes with its own folder. Disposing it ends the nodes and, by default, deletes the folder.</summary>
+/// <remarks>Disposing it throws if a node has ended or restarted a part although the test did not ask for that.</remarks>
 public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposable
 {
-    internal const string TimeoutVariable = "GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT";
+    private const string TimeoutVariable = "GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT";
 
     private readonly string _folder;
-    private readonly NodeBinary _binary;
+    private readonly string? _binary;
     private readonly ClusterPlan _plan;
     private readonly List<ClusterNode> _nodes;
+    private readonly List<ClusterTurn> _turns = [];
+    private ClusterUsage? _usage;
 
-    private ProcessCluster(string folder, NodeBinary binary, ClusterPlan plan, List<ClusterNode> nodes)
+    private ProcessCluster(string folder, string? binary, ClusterPlan plan, List<ClusterNode> nodes)
     {
         _folder = folder;
         _binary = binary;
@@ -41,13 +44,13 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     /// <summary>A node by its index, from 0.</summary>
     public ClusterNode this[int index] => _nodes[index];
 
-    /// <summary>Starts the processes and does not wait.</summary>
+    /// <summary>Waits for a <see cref="ClusterTurn"/>, and starts the nodes. Does not wait for them.</summary>
     /// <param name="nodes">How many.</param>
     /// <param name="binary">GossipCluster.Node.dll or a stand-in. Null: the node from the same build.</param>
     /// <param name="extra">Extra arguments for every node.</param>
     public static ProcessCluster Start(int nodes, string? binary = null, params IReadOnlyList<string> extra) => Start(nodes, new ClusterPlan { Extra = extra }, binary);
 
-    /// <summary>Starts the processes and does not wait.</summary>
+    /// <summary>Waits for a <see cref="ClusterTurn"/>, and starts the nodes. Does not wait for them.</summary>
     /// <param name="nodes">How many.</param>
     /// <param name="plan">How to start the nodes.</param>
     /// <param name="binary">GossipCluster.Node.dll or a stand-in. Null: the node from the same build.</param>
@@ -55,12 +58,38 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     {
         LongTests.RequireUnlessQuick();
         var folder = Directory.CreateTempSubdirectory("gossip-test-").FullName;
-        var node = new NodeBinary(binary ?? BuiltAlong);
-        var cluster = new ProcessCluster(folder, node, plan, [.. Enumerable.Range(1, nodes).Select(number =>
-            new ClusterNode(node, "n" + number.ToString(CultureInfo.InvariantCulture), folder, plan.Loopback, plan.Network?[number - 1]))]);
+        var cluster = new ProcessCluster(folder, binary, plan, [.. Enumerable.Range(1, nodes).Select(number =>
+            new ClusterNode(binary, "n" + number.ToString(CultureInfo.InvariantCulture), folder, plan.Loopback, plan.Network?[number - 1]))]);
         var seeds = cluster.Select(member => member.Remote).Take(plan.Seeds ?? nodes).ToArray();
-        foreach (var member in cluster) cluster.Start(member, seeds);
+        foreach (var member in cluster) cluster.Prepare(member, seeds);
+
+        var turn = ClusterTurn.Take(cluster.Sum(PermitsOf));
+        cluster._turns.Add(turn);
+        cluster._usage = new ClusterUsage(turn.Waited);
+        foreach (var member in cluster) cluster.StartUnlessLater(member);
         return cluster;
+    }
+
+    /// <summary>Starts a cluster for a fixture, and waits for all its nodes.</summary>
+    /// <remarks>It keeps its permits only for the start. Otherwise its tests could wait for a test that waits for these permits.</remarks>
+    public static async Task<ProcessCluster> StartSharedAsync(int nodes, ClusterPlan plan)
+    {
+        var cluster = Start(nodes, plan);
+        try
+        {
+            await cluster.WaitRingCompleteAsync(ClusterTest.StartPatience, TestContext.Current.CancellationToken);
+            return cluster;
+        }
+        catch (Exception error)
+        {
+            var logs = cluster.Logs();
+            await cluster.EndAsync();
+            throw new InvalidOperationException($"The cluster is not complete: {error.Message}\n{logs}", error);
+        }
+        finally
+        {
+            cluster.EndTurns();
+        }
     }
 
     /// <summary>Starts one more node, with all other nodes as its seeds, and does not wait.</summary>
@@ -71,17 +100,31 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
         var node = new ClusterNode(_binary, "n" + (_nodes.Count + 1).ToString(CultureInfo.InvariantCulture), _folder, _plan.Loopback, _plan.Network?[_nodes.Count]);
         var seeds = _nodes.Select(member => member.Remote).Take(seedsMax).ToArray();
         _nodes.Add(node);
-        Start(node, seeds);
+        Prepare(node, seeds);
+        _turns.Add(ClusterTurn.Take(PermitsOf(node)));
+        StartUnlessLater(node);
         return node;
     }
 
-    private void Start(ClusterNode node, IReadOnlyList<string> seeds)
+    /// <summary>Stops all nodes in order, at the same time.</summary>
+    public Task StopAsync() => Task.WhenAll(_nodes.Where(node => node.IsRunning).Select(node => node.StopAsync()));
+
+    private static int PermitsOf(ClusterNode node) => node.NeedsProcess ? ClusterTurn.ForProcess : ClusterTurn.ForHostedNode;
+
+    private void StartUnlessLater(ClusterNode node)
     {
+        if (!_plan.Later.Contains(node.Name)) node.Start();
+    }
+
+    private void Prepare(ClusterNode node, IReadOnlyList<string> seeds)
+    {
+        // Explicit tests take measurements or record a release, which must be those of the program.
+        var isExplicit = TestContext.Current.TestCase is { Explicit: true };
+        node.IsProcessByPlan = isExplicit || _plan.Processes == ClusterPlan.EveryNode || _plan.Processes.Contains(node.Name);
         node.EnvironmentAtStart = () => EnvironmentOf(node);
         if (_plan.IsPatient) node.UseTimeout(TimeSpan.FromMinutes(2));
         string[] launcher = [.. _plan.Disk?.LauncherOf(node) ?? [], .. _plan.LauncherOf?.Invoke(node) ?? []];
         node.Prepare(seeds, [.. _plan.Extra, .. _plan.ExtraOf?.Invoke(node.Name) ?? []], launcher, _plan.Redis);
-        if (!_plan.Later.Contains(node.Name)) node.Start();
     }
 
     private Dictionary<string, string> EnvironmentOf(ClusterNode node)
@@ -121,7 +164,7 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     /// <summary>The end of every node's log, for a failed test.</summary>
     public string Logs(int linesEach = 60) => string.Join(
         '\n',
-        _nodes.Select(node => $"--- {node.Name} {node.Url} ({(node.IsRunning ? "running" : "ended")}), log {node.LogFile}\n{string.Join('\n', node.LogTail(linesEach))}"));
+        _nodes.Select(node => $"--- {node.Name} {node.Url} ({(node.IsRunning ? "running" : "ended")}), log {node.LogPath}\n{string.Join('\n', node.LogTail(linesEach))}"));
 
     /// <inheritdoc/>
     public IEnumerator<ClusterNode> GetEnumerator() => _nodes.AsEnumerable().GetEnumerator();
@@ -131,10 +174,35 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        List<string> failures = [];
+        foreach (var node in _nodes) failures.AddRange(await node.FailuresAsync(_plan.PartsMayFail));
+        KeepFolder |= failures.Count > 0;
+        await EndAsync();
+        if (failures.Count > 0) Assert.Fail($"{string.Join('\n', failures)}\nThe logs are in {_folder}.");
+    }
+
+    private async Task EndAsync()
+    {
         Client.Dispose();
         Links.Dispose();
-        await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+        try
+        {
+            await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+        }
+        finally
+        {
+            EndTurns();
+        }
+
+        var runs = _nodes.SelectMany(node => node.Runs).ToArray();
+        var processes = runs.OfType<ProcessRun>().ToArray();
+        _usage?.Report(processes.Length, runs.Length - processes.Length, TimeSpan.FromTicks(processes.Sum(run => run.CpuTime.Ticks)));
         if (!KeepFolder) Directory.Delete(_folder, recursive: true);
+    }
+
+    private void EndTurns()
+    {
+        foreach (var turn in _turns) turn.Dispose();
     }
 
     /// <summary>The published node, if there is one, because it starts faster. Otherwise the node from the same build.</summary>

@@ -1,5 +1,3 @@
-using Xunit;
-
 namespace GossipCluster.MultiNode.TestKit;
 
 /// <summary>A fixture with three nodes for tests without faults, because starting nodes costs more than most tests.</summary>
@@ -18,17 +16,5 @@ public sealed class SharedCluster : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
 
-    private async Task<ProcessCluster> StartAsync()
-    {
-        _cluster = ProcessCluster.Start(nodes: 3);
-        try
-        {
-            await _cluster.WaitRingCompleteAsync(ClusterTest.StartPatience, TestContext.Current.CancellationToken);
-            return _cluster;
-        }
-        catch (Exception error)
-        {
-            throw new InvalidOperationException($"The cluster is not complete: {error.Message}\n{_cluster.Logs()}", error);
-        }
-    }
+    private async Task<ProcessCluster> StartAsync() => _cluster = await ProcessCluster.StartSharedAsync(nodes: 3, new ClusterPlan());
 }

@@ -15,7 +15,7 @@ public sealed class DeploymentSpec : ClusterTest
     public async Task A_first_seed_that_lost_its_disk_is_not_ready_until_it_finds_its_cluster()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { IsPatient = true, Extra = ["--seeds-to-form", "3"] });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Extra = ["--seeds-to-form", "3"] });
         await cluster[1].Client.Counters.IncrementAsync("b", "k", cancel: Cancel);
         foreach (var node in cluster) await WaitFilledAsync(node);
         foreach (var node in cluster) await node.StopAsync(Patience);
@@ -48,7 +48,7 @@ public sealed class DeploymentSpec : ClusterTest
     public async Task The_doctor_names_a_removed_node_that_is_started_with_its_old_disk(bool leavesWhileRunning)
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(2, new ClusterPlan { IsPatient = true });
+        var cluster = await StartCompleteAsync(2, new ClusterPlan());
         if (!leavesWhileRunning) await cluster[1].StopAsync(Patience);
         Assert.Equal(0, (await GossipCli.RunAsync(cluster[0], ["cluster", "leave", "n2", "--wait"], Cancel)).ExitCode);
         Assert.False(await IsReportedAsync(Cancel));
@@ -88,7 +88,6 @@ public sealed class DeploymentSpec : ClusterTest
             """;
         var cluster = await StartCompleteAsync(2, new ClusterPlan
         {
-            IsPatient = true,
             Redis = true,
             Environment = WithSecret(),
             LauncherOf = node => [unshare, "--map-root-user", "--mount", "sh", "-c", confine, node.DataFolder],
@@ -100,7 +99,7 @@ public sealed class DeploymentSpec : ClusterTest
         await Eventually.EqualAsync("+OK", _ => redis.CallAsync("EVAL", Script, "1", "k"), Patience, Cancel);
         await cluster[0].StopAsync(Patience);
 
-        Assert.Equal(0, await cluster[0].Exited);
+        Assert.Equal(0, await cluster[0].ExitCodeAsync(TimeSpan.Zero, Cancel));
     }
 
     [Theory]
@@ -115,7 +114,7 @@ public sealed class DeploymentSpec : ClusterTest
         environment["GOSSIPCLUSTER__REMOTE_BIND"] = "[::]";
         environment["DOTNET_SYSTEM_NET_DISABLEIPV6"] = hasIPv6 ? "0" : "1";
 
-        var cluster = await StartCompleteAsync(2, new ClusterPlan { IsPatient = true, Loopback = host, Environment = environment });
+        var cluster = await StartCompleteAsync(2, new ClusterPlan { Loopback = host, Environment = environment });
 
         await Eventually.EqualAsync(0, StatusAsync, Patience, Cancel);
 

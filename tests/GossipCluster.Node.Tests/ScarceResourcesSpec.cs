@@ -75,7 +75,6 @@ public sealed class ScarceResourcesSpec : ClusterTest
         var environment = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["DOTNET_GCHeapHardLimit"] = "0x10000000",
-            ["GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT"] = "60s",
         };
         var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "4"], Environment = environment };
         var node = (await StartCompleteAsync(1, plan))[0];

@@ -47,6 +47,7 @@ public sealed class PublishTests : DeviceTest
             """, Cancel);
         await StoreAsync("taken", "{}");
 
+        using var turn = ClusterTurn.ForCompiler();
         var log = await RunAsync("dotnet", "publish", Folder, "--disable-build-servers", "-o", $"{Folder}/out");
         var output = await RunAsync($"{Folder}/out/Device", "tour", Folder, Url);
 

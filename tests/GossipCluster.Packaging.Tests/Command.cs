@@ -20,6 +20,7 @@ internal static class Command
             foreach (var (name, value) in environment) start.Environment[name] = value;
         }
 
+        using var turn = command is ["dotnet", "build" or "pack", ..] ? ClusterTurn.ForCompiler() : null;
         using var process = Platform.Start(start);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
         patience.CancelAfter(Patience);

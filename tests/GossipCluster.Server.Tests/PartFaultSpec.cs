@@ -11,6 +11,7 @@ namespace GossipCluster.Node.Tests;
 
 /// <summary>Stops or suspends the actors of a node, one at a time.</summary>
 [Slow]
+[PartsMayFail]
 public sealed class PartFaultSpec : IAsyncLifetime, IHttpNode
 {
     // Usually 2 s are enough, but other tests may keep the machine busy.

@@ -12,7 +12,7 @@ public sealed class AtomicBucketTests : ClusterTest
     private const string Account = """{"type":"accounts","bucket":"shop","key":"ann","datatype":"counter","value":5,"atomic":true}""";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Small = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Small = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-atomic-").FullName;
 
@@ -38,7 +38,7 @@ public sealed class AtomicBucketTests : ClusterTest
         await RunAsync(cluster[1], "import", export);
         await AssertWholeAsync(cluster[2], groups);
 
-        foreach (var node in cluster) await node.KillAsync();
+        await cluster.StopAsync();
         await cluster[0].RestartAsync(emptyDisk: true);
         await cluster[1].RestartAsync(emptyDisk: true);
         foreach (var node in cluster.Take(2)) await node.WaitReadyAsync(Patience, Cancel);
@@ -94,7 +94,7 @@ public sealed class AtomicBucketTests : ClusterTest
     {
         TakesLong();
         const string Warning = "copied without a majority";
-        var cluster = await StartCompleteAsync(3, Small);
+        var cluster = await StartCompleteAsync(3, Small with { Processes = ["n2", "n3"] });
         var backup = Path.Combine(_folder, "backup");
         using var client = await ConnectAsync(cluster[0]);
         await client.RunAsync("SET k 1");
@@ -111,7 +111,7 @@ public sealed class AtomicBucketTests : ClusterTest
         Assert.Contains(Warning, created.Errors, StringComparison.Ordinal);
         Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "verify", backup)).Errors, StringComparison.Ordinal);
 
-        await cluster[0].KillAsync();
+        await cluster[0].StopAsync();
         foreach (var node in cluster) await node.RestartAsync(emptyDisk: true);
         foreach (var node in cluster) await node.WaitReadyAsync(Patience, Cancel);
         Assert.Contains(Warning, (await RunAsync(cluster[0], "backup", "restore", backup)).Errors, StringComparison.Ordinal);

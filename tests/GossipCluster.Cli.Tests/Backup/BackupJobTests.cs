@@ -11,7 +11,7 @@ namespace GossipCluster.Cli.Tests.Backup;
 [Collection(nameof(SharedS3))]
 public sealed class BackupJobTests(S3Server server) : ClusterTest
 {
-    private static readonly ClusterPlan Plan = new() { IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Extra = ["--partitions", "8"] };
 
     private readonly string _key = ClusterSecret.Create();
 
@@ -29,7 +29,7 @@ public sealed class BackupJobTests(S3Server server) : ClusterTest
         await old.Client.Counters.IncrementAsync("pages", "home", 2, cancel: Cancel);
         await ExpectAsync(ExitCode.Done, "may have changed since", Start(old, _key, "create", url));
         Assert.InRange(await OverdueHoursAsync(old) ?? 0, 365 * 24, 367 * 24);
-        await old.KillAsync();
+        await old.StopAsync();
 
         var fresh = (await StartCompleteAsync(1, Plan))[0];
         await ExpectAsync(ExitCode.Failed, "this cluster is empty", Start(fresh, _key, "create", url, "--keep-full", "1"));

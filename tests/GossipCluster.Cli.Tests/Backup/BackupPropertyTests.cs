@@ -5,7 +5,7 @@ namespace GossipCluster.Cli.Tests.Backup;
 /// <summary>Any state, backed up and restored, is equal in everything that a client can see.</summary>
 public sealed class BackupPropertyTests : ClusterTest
 {
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-backup-").FullName;
 

@@ -6,7 +6,7 @@ namespace GossipCluster.Cli.Tests.Backup;
 
 public sealed class ChosenBackupTests : ClusterTest
 {
-    private static readonly ClusterPlan Plan = new() { IsPatient = true, Extra = ["--partitions", "4"] };
+    private static readonly ClusterPlan Plan = new() { Extra = ["--partitions", "4"] };
 
     [Theory]
     [InlineData("a", false)]

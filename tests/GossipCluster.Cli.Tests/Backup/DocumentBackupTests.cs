@@ -10,7 +10,7 @@ namespace GossipCluster.Cli.Tests.Backup;
 public sealed class DocumentBackupTests : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Small = new() { IsPatient = true, Extra = ["--partitions", "4"] };
+    private static readonly ClusterPlan Small = new() { Extra = ["--partitions", "4"] };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-documents-").FullName;
 
@@ -32,7 +32,7 @@ public sealed class DocumentBackupTests : ClusterTest
         var before = await ReadAllAsync(node, "shop");
         await RunAsync(node, "backup", "create", BackupPath);
         await RunAsync(node, "export", "shop", "--file", ExportPath);
-        await node.KillAsync();
+        await node.StopAsync();
         await node.RestartAsync(emptyDisk: true);
         await node.WaitReadyAsync(Patience, Cancel);
 
@@ -140,7 +140,7 @@ public sealed class DocumentBackupTests : ClusterTest
         await RunAsync(node, "import", ExportPath, "--type", "copy", "--create-types");
         var ofKeys = await RunAsync(node, "backup", "restore-keys", BackupPath, "shop", "b", "a", "--yes");
         await RunAsync(node, "backup", "create", BackupPath);
-        await node.KillAsync();
+        await node.StopAsync();
         await node.RestartAsync(emptyDisk: true);
         await node.WaitReadyAsync(Patience, Cancel);
         var whole = await RunAsync(node, "backup", "restore", BackupPath);

@@ -14,11 +14,11 @@ public sealed class HugeKeyTests : ClusterTest
 
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-huge-").FullName;
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task It_is_synced_to_a_returning_node_renamed_backed_up_and_restored()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n3"] });
         using var client = await ConnectAsync(cluster[0]);
         await cluster[2].KillAsync();
         for (var job = 0; job < JobCount; job++) Assert.Equal($":{job + 1}", await client.CallAsync("RPUSH", "wait", $"{job}{Padding}"));
@@ -34,7 +34,7 @@ public sealed class HugeKeyTests : ClusterTest
         var export = await EndAsync(cluster[1], "export", "redis-atomic", "--file", Path.Combine(_folder, "export.jsonl"));
         Assert.Contains("redis-atomic/16/paused is too large", export.Errors, StringComparison.Ordinal);
 
-        foreach (var node in cluster) await node.KillAsync();
+        await cluster.StopAsync();
         foreach (var node in cluster.Take(2)) await node.RestartAsync(emptyDisk: true);
         foreach (var node in cluster.Take(2)) await node.WaitReadyAsync(Patience, Cancel);
         await RunAsync(cluster[0], "backup", "restore", _folder);

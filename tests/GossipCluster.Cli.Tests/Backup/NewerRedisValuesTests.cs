@@ -19,14 +19,14 @@ public sealed class NewerRedisValuesTests : ClusterTest
         using var scratch = new Scratch();
         var folder = scratch.PathOf("backups");
         Dictionary<string, string> environment = new(StringComparer.Ordinal) { ["GOSSIPCLUSTER_TESTING"] = "1" };
-        var plan = new ClusterPlan { IsPatient = true, Redis = true, Extra = ["--partitions", "8"], EnvironmentOf = _ => environment };
+        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "8"], EnvironmentOf = _ => environment };
         var node = (await StartCompleteAsync(1, plan))[0];
         Assert.Equal("+OK; :0", await RedisAsync(node, "SET text a; SETBIT bits 9 1"));
         Assert.Equal("+OK; +OK", await RedisAsync(node, "SELECT 16; XGROUP CREATE jobs g 0 MKSTREAM"));
         await AssertDoneAsync(node, "create", folder);
 
         environment["GOSSIPCLUSTER__TESTING__WITHOUT"] = "bitmaps,consumer-groups";
-        await node.KillAsync();
+        await node.StopAsync();
         await node.RestartAsync(emptyDisk: true);
         await node.WaitReadyAsync(Patience, Cancel);
 

@@ -6,7 +6,7 @@ namespace GossipCluster.Cli.Tests.Backup;
 
 public sealed class RestoreKeysTests : ClusterTest
 {
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     private readonly string _path = Directory.CreateTempSubdirectory("gossip-backup-").FullName;
 
@@ -133,7 +133,7 @@ public sealed class RestoreKeysTests : ClusterTest
     public async Task A_node_without_a_majority_does_not_say_that_keys_are_unchanged()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(2, Plan with { IsPatient = false });
+        var cluster = await StartCompleteAsync(2, Plan with { Processes = ["n2"] });
         await cluster[0].Client.Counters.IncrementAsync("b", "k", cancel: Cancel);
         await RunAsync(cluster[0], ExitCode.Done, "create");
         var folder = new BackupFolder(_path);

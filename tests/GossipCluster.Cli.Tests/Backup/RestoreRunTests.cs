@@ -15,7 +15,7 @@ public sealed class RestoreRunTests : ClusterTest
     private const int Keys = 300;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     private readonly Scratch _scratch = new();
 
@@ -32,7 +32,7 @@ public sealed class RestoreRunTests : ClusterTest
         await RunAsync(node, ExitCode.Done, "import", SaveKeys(5));
         await RunAsync(node, ExitCode.Done, "backup", "create", Folder);
         var expected = await ExportAsync(node);
-        await node.KillAsync();
+        await node.StopAsync();
         await node.RestartAsync(emptyDisk: true);
         await node.WaitReadyAsync(Patience, Cancel);
 
@@ -98,7 +98,7 @@ public sealed class RestoreRunTests : ClusterTest
     public async Task A_node_that_is_lost_with_a_write_does_not_add_it_when_it_returns()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ClusterPlan.EveryNode });
         await RunAsync(cluster[0], ExitCode.Done, "import", SaveKeys(5));
         var before = await ExportAsync(cluster[0]);
 
@@ -150,8 +150,8 @@ public sealed class RestoreRunTests : ClusterTest
         var old = (await StartCompleteAsync(1, Plan))[0];
         await RunAsync(old, ExitCode.Done, "import", SaveKeys(5));
         await RunAsync(old, ExitCode.Done, "backup", "create", Folder);
-        await old.KillAsync();
-        var cluster = await StartCompleteAsync(3, Plan);
+        await old.StopAsync();
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n1"] });
         var batches = 0;
         using var relay = new HttpRelay(cluster[0], async (request, forward) =>
         {

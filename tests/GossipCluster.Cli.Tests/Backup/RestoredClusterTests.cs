@@ -9,7 +9,7 @@ public sealed class RestoredClusterTests : ClusterTest
     private const string Values = "GET balance; LRANGE jobs 0 -1";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     private readonly string _folder = Directory.CreateTempSubdirectory("gossip-backup-").FullName;
 
@@ -20,7 +20,7 @@ public sealed class RestoredClusterTests : ClusterTest
         var cluster = await StartCompleteAsync(3, Plan);
         await RedisAsync(cluster[2], "INCRBY balance 100; RPUSH jobs a b");
         await RunAsync(cluster[0], "backup", "create", _folder);
-        foreach (var node in cluster) await node.KillAsync();
+        await cluster.StopAsync();
         foreach (var node in cluster.Take(2)) await node.RestartAsync(emptyDisk: true);
         foreach (var node in cluster.Take(2)) await node.WaitReadyAsync(Patience, Cancel);
         await RunAsync(cluster[0], "backup", "restore", _folder);
@@ -37,7 +37,7 @@ public sealed class RestoredClusterTests : ClusterTest
         await cluster[1].WaitReadyAsync(Patience, Cancel);
         foreach (var node in cluster.Take(2)) Assert.Equal("100; *[a b]", await RedisAsync(node, Values));
 
-        await cluster[2].KillAsync();
+        await cluster[2].StopAsync();
         await cluster[2].RestartAsync(emptyDisk: true);
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         Assert.Equal("100; *[a b]", await RedisAsync(cluster[2], Values));
@@ -51,7 +51,7 @@ public sealed class RestoredClusterTests : ClusterTest
         var node = (await StartCompleteAsync(1, Plan))[0];
         await RedisAsync(node, $"SET licence x EXAT {Year2100}");
         await RunAsync(node, "backup", "create", _folder);
-        await node.KillAsync();
+        await node.StopAsync();
         await node.RestartAsync(emptyDisk: true);
         await node.WaitReadyAsync(Patience, Cancel);
 
@@ -67,7 +67,7 @@ public sealed class RestoredClusterTests : ClusterTest
         TakesLong();
         var cluster = await StartCompleteAsync(2, Plan);
         await RedisAsync(cluster[1], "INCRBY balance 100");
-        foreach (var node in cluster) await node.KillAsync();
+        await cluster.StopAsync();
         await cluster[0].RestartAsync(emptyDisk: true);
         await cluster[0].WaitReadyAsync(Patience, Cancel);
 

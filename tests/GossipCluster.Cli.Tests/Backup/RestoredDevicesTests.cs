@@ -226,7 +226,7 @@ public sealed class RestoredDevicesTests : ClusterTest
 
     private static async Task RestartAsync(ClusterNode node, bool emptyDisk)
     {
-        await node.KillAsync();
+        await node.StopAsync();
         await node.RestartAsync(emptyDisk: emptyDisk);
         await node.WaitReadyAsync(Patience, Cancel);
     }
@@ -240,7 +240,7 @@ public sealed class RestoredDevicesTests : ClusterTest
 
     private async Task<ClusterNode> StartAsync()
     {
-        var plan = new ClusterPlan { IsPatient = true, Extra = ["--partitions", "8"], EnvironmentOf = _ => _environment };
+        var plan = new ClusterPlan { Extra = ["--partitions", "8"], EnvironmentOf = _ => _environment };
         var node = (await StartCompleteAsync(1, plan))[0];
         await node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);
         return node;

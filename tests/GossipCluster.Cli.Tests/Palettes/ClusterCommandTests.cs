@@ -10,7 +10,7 @@ public sealed class ClusterCommandTests : ClusterTest
     public async Task An_operator_can_inspect_the_ring_and_wait_until_a_node_has_left_or_rejoined_it()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n2", "n3"] });
         await cluster.Client.Counters.IncrementAsync("pages", "home", 5, cancel: Cancel);
         var node = cluster[0].Url.AbsoluteUri;
 

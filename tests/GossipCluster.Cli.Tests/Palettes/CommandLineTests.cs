@@ -10,6 +10,9 @@ using Spectre.Console;
 namespace GossipCluster.Cli.Tests.Palettes;
 
 /// <summary>Words on the command line and text in the output, without a node.</summary>
+/// <remarks>These tests replace the console of the process, so no other test runs beside them.</remarks>
+[CollectionDefinition(nameof(CommandLineTests), DisableParallelization = true)]
+[Collection(nameof(CommandLineTests))]
 public sealed class CommandLineTests : IDisposable
 {
     private readonly TextWriter _errorsBefore = Console.Error;

@@ -10,8 +10,6 @@ public sealed class OperatedCluster : IAsyncLifetime
 {
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(60) };
 
-    private ClusterTurn? _turn;
-
     public ProcessCluster Nodes { get; private set; } = null!;
 
     /// <summary>The first node as HOST:PORT.</summary>
@@ -21,9 +19,7 @@ public sealed class OperatedCluster : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _turn = ClusterTurn.Take();
-        Nodes = ProcessCluster.Start(nodes: 3);
-        await Nodes.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), Cancel);
+        Nodes = await ProcessCluster.StartSharedAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         await WaitWholeAsync();
     }
 
@@ -31,7 +27,6 @@ public sealed class OperatedCluster : IAsyncLifetime
     {
         _http.Dispose();
         await Nodes.DisposeAsync();
-        _turn?.Dispose();
     }
 
     /// <summary>Waits until every node reports that Akka.Cluster has all three nodes, up and reachable.</summary>

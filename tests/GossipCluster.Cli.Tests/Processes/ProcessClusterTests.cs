@@ -61,7 +61,7 @@ public sealed class ProcessClusterTests : ClusterTest
         await cluster[0].StopAsync();
 
         Assert.Contains("n1 stopped", cluster.Logs(), StringComparison.Ordinal);
-        Assert.Equal(0, await cluster[0].Exited);
+        Assert.Equal(0, await cluster[0].ExitCodeAsync(Patience, Cancel));
     }
 
     [Fact]

@@ -9,7 +9,7 @@ namespace GossipCluster.Cli.Tests.Transfer;
 /// <summary>Any data, exported and imported into an empty cluster, is equal in everything that a client can see.</summary>
 public sealed class FileTransferPropertyTests : ClusterTest
 {
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     private readonly Scratch _scratch = new();
 

@@ -12,7 +12,7 @@ namespace GossipCluster.Cli.Tests.Transfer;
 /// <summary>Exports and imports on one node. Each test has its own buckets.</summary>
 public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClassFixture<FileTransferTests.OneNode>, IDisposable
 {
-    private static readonly ClusterPlan Plan = new() { IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Extra = ["--partitions", "8"] };
 
     private readonly Scratch _scratch = new();
 
@@ -338,9 +338,9 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     [Slow]
     public sealed class OneNode : IAsyncLifetime
     {
-        public ProcessCluster Cluster { get; } = ProcessCluster.Start(1, Plan with { Redis = true });
+        public ProcessCluster Cluster { get; private set; } = null!;
 
-        public async ValueTask InitializeAsync() => await Cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), Cancel);
+        public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartSharedAsync(1, Plan with { Redis = true });
 
         public ValueTask DisposeAsync() => Cluster.DisposeAsync();
     }

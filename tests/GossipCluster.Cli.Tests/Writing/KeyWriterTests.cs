@@ -68,7 +68,7 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
     {
         LongTests.Require();
         var environment = new Dictionary<string, string>(StringComparer.Ordinal) { [variable] = value };
-        await using var cluster = ProcessCluster.Start(1, new ClusterPlan { IsPatient = true, Environment = environment });
+        await using var cluster = ProcessCluster.Start(1, new ClusterPlan { Environment = environment });
         await cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), Cancel);
         using var writer = new KeyWriter(cluster[0].Client, RetryTimes.Default with { Patience = TimeSpan.FromSeconds(15) }, _notices.Add);
         var key = ListOf(megabytes: 37);

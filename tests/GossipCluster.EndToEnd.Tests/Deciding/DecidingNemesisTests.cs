@@ -15,7 +15,7 @@ public sealed class DecidingNemesisTests(ITestOutputHelper output) : ClusterTest
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(40);
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task Locks_leases_jobs_and_counters_have_one_winner_under_random_faults()
     {
         var seconds = NemesisTests.Setting("SECONDS");

@@ -10,7 +10,7 @@ public sealed class NewNValSpec : MultiNodeSpec
     public async Task Decides_and_sells_beside_a_dead_member()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3);
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"] });
         using var http = new HttpClient { BaseAddress = cluster[0].Url };
         await Operator.WaitSettledAsync([.. cluster], 3, Patience, Cancel);
         await cluster[2].KillAsync();

@@ -32,7 +32,7 @@ public sealed class ClusterSecretSpec : ClusterTest
         Assert.Equal(7, (await n2.Client.Counters.ReadAsync("pages", "home", cancel: Cancel)).Value);
         await Eventually.TrueAsync(
             async token => (await n1.LogAsync(token)).Contains("it does not know the cluster secret", StringComparison.Ordinal) ? null : "n1 does not say whom it refuses", Patience, Cancel);
-        Assert.False((await stranger.Client.ReadinessAsync(Cancel)).IsReady);
+        Assert.Equal(3, await stranger.ExitCodeAsync(Patience, Cancel));
         Assert.Equal(["n1", "n2"], (await n1.Client.MembersAsync(Cancel)).Select(member => member.Name).Order(StringComparer.Ordinal));
     }
 

@@ -81,7 +81,7 @@ public sealed class StrangerSpec : ClusterTest
             Seeds = 1,
             EnvironmentOf = name => new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = name == "n1" ? _secret : ClusterSecret.Create() },
         });
-        Assert.Equal(3, await cluster[1].Exited.WaitAsync(Patience, Cancel));
+        Assert.Equal(3, await cluster[1].ExitCodeAsync(Patience, Cancel));
         Assert.Contains("All seeds have another cluster secret", await cluster[1].LogAsync(Cancel), StringComparison.Ordinal);
     }
 

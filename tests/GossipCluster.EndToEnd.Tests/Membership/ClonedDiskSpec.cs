@@ -14,7 +14,7 @@ public sealed class ClonedDiskSpec : ClusterTest
     public async Task A_clone_is_refused_and_changes_nothing_while_its_original_runs(bool hasRunAlone)
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(2, new ClusterPlan { IsPatient = true, Extra = ["--partitions", "8"] });
+        var cluster = await StartCompleteAsync(2, new ClusterPlan { Processes = ClusterPlan.EveryNode, Extra = ["--partitions", "8"] });
         await cluster.Client.Counters.IncrementAsync("accounts", "ada", 100, new WriteOptions { W = Quorum.All }, Cancel);
         foreach (var node in cluster) await node.KillAsync();
         await using var clone = cluster[1].Clone();
@@ -24,7 +24,7 @@ public sealed class ClonedDiskSpec : ClusterTest
 
         await clone.RestartAsync();
 
-        Assert.Equal(3, await clone.Exited.WaitAsync(Patience, Cancel));
+        Assert.Equal(3, await clone.ExitCodeAsync(Patience, Cancel));
         Assert.Contains("Another node named n2 runs at", await clone.LogAsync(Cancel), StringComparison.Ordinal);
         foreach (var node in cluster)
         {
@@ -39,7 +39,7 @@ public sealed class ClonedDiskSpec : ClusterTest
     {
         TakesLong();
         var settings = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__LINKS__MESH_MEMBERS_MAX"] = "0" };
-        var plan = new ClusterPlan { IsPatient = true, Extra = ["--partitions", "8"], Environment = settings };
+        var plan = new ClusterPlan { Processes = ["n2"], Extra = ["--partitions", "8"], Environment = settings };
         var cluster = await StartCompleteAsync(3, plan);
         await cluster[1].KillAsync();
         await using var clone = cluster[1].Clone();
@@ -48,7 +48,7 @@ public sealed class ClonedDiskSpec : ClusterTest
 
         await clone.RestartAsync();
 
-        Assert.Equal(3, await clone.Exited.WaitAsync(Patience, Cancel));
+        Assert.Equal(3, await clone.ExitCodeAsync(Patience, Cancel));
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         Assert.DoesNotContain("took the name", await cluster[1].LogAsync(Cancel), StringComparison.Ordinal);
     }

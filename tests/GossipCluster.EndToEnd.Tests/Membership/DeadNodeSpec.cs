@@ -10,7 +10,6 @@ public sealed class DeadNodeSpec : ClusterTest
 
     private static readonly ClusterPlan Plan = new()
     {
-        IsPatient = true,
         Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__REMOVE_DEAD_AFTER"] = "15s" },
     };
 
@@ -18,7 +17,7 @@ public sealed class DeadNodeSpec : ClusterTest
     public async Task Two_of_five_nodes_die()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(5, Plan);
+        var cluster = await StartCompleteAsync(5, Plan with { Processes = ["n3", "n4", "n5"] });
         var (first, second) = (cluster[4], cluster[3]);
         await Operator.WaitSettledAsync([.. cluster], 5, Patience, Cancel);
         await Healing.IncrementAsync(cluster[0], Counters, 1, Cancel);

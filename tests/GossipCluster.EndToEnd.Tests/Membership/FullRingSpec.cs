@@ -13,7 +13,6 @@ public sealed class FullRingSpec : ClusterTest
 
     private static readonly ClusterPlan Plan = new()
     {
-        IsPatient = true,
         Environment = new Dictionary<string, string>(StringComparer.Ordinal)
         {
             ["GOSSIPCLUSTER__REMOVE_DEAD_AFTER"] = "15s",

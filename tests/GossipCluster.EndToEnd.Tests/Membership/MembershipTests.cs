@@ -23,7 +23,7 @@ public sealed class MembershipTests : ClusterTest
     public async Task A_node_restarts_while_another_is_dead()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n2", "n3"] });
         await Eventually.TrueAsync(token => cluster.Links.NotOneClusterAsync([.. cluster], token), Patience, Cancel);
         await cluster[1].Client.Counters.IncrementAsync("pages", "home", 7, new WriteOptions { W = Quorum.All }, Cancel);
         await Task.WhenAll(cluster[1].KillAsync(), cluster[2].KillAsync());
@@ -50,7 +50,7 @@ public sealed class MembershipTests : ClusterTest
     public async Task The_first_seed_stays_dead()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ClusterPlan.EveryNode });
         await cluster.Client.Counters.IncrementAsync("pages", "home", 7, new WriteOptions { W = Quorum.All }, Cancel);
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
 

@@ -19,6 +19,7 @@ public sealed class NemesisTests : ClusterTest
 
     internal static readonly ClusterPlan Plan = new()
     {
+        Processes = ClusterPlan.EveryNode,
         LinkFaults = true,
         Redis = true,
         EnvironmentOf = name => new Dictionary<string, string>(StringComparer.Ordinal)
@@ -33,7 +34,7 @@ public sealed class NemesisTests : ClusterTest
         },
     };
 
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task Random_faults_under_a_mixed_load_break_no_promise()
     {
         var seconds = Setting("SECONDS");

@@ -31,12 +31,12 @@ public sealed class RetryTests : ClusterTest
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(3) };
 
     /// <summary>GOSSIPCLUSTER_RETRIES sets the number of increments, and GOSSIPCLUSTER_RETRIES_CUT the length of the faults in seconds.</summary>
-    [Fact]
+    [Fact(DisableParallelization = true)]
     public async Task Writes_take_effect_once_however_often_they_are_sent()
     {
         var count = Setting("GOSSIPCLUSTER_RETRIES");
         TakesLong();
-        var cluster = Start(Nodes, new ClusterPlan { LinkFaults = true });
+        var cluster = Start(Nodes, new ClusterPlan { Processes = ClusterPlan.EveryNode, LinkFaults = true });
         await cluster.WaitRingCompleteAsync(StartPatience, Cancel);
         await CreateTypeAsync(cluster[0], "once", "counter", timeToLive: 100_000);
         await CreateTypeAsync(cluster[0], "brief", "counter", timeToLive: 1);

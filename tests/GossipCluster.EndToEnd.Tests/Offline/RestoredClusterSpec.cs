@@ -11,7 +11,7 @@ public sealed class RestoredClusterSpec : ClusterTest
     private const string Shop = "north";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
-    private static readonly ClusterPlan Plan = new() { IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Extra = ["--partitions", "8"] };
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("gossip-restored-");
 
@@ -46,7 +46,7 @@ public sealed class RestoredClusterSpec : ClusterTest
         await new DocumentType(cluster.Client, Headquarters.BucketType).PutAsync(Shop, "office", new Tally(0, 0), cancel: Cancel);
         await WaitEqualAsync("a=1/1 b=1/10 c=1/100 d=1/1000 office=0/0 totals=4/1111", younger, headquarters);
 
-        foreach (var node in cluster) await node.KillAsync();
+        await cluster.StopAsync();
         await Tally.SellAsync(shop, "e", 10_000);
         foreach (var node in cluster) await node.RestartAsync(emptyDisk: true);
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
@@ -78,7 +78,7 @@ public sealed class RestoredClusterSpec : ClusterTest
         await Tally.SellAsync(shop, "a", 1);
         await WaitEqualAsync("a=1/1 totals=1/1", shop, headquarters);
 
-        await cluster[0].KillAsync();
+        await cluster[0].StopAsync();
         await shop.CreateAsync("b", new Tally(1, 10), Cancel);
         await cluster[0].RestartAsync(emptyDisk: true);
         await Headquarters.DeclareAsync(cluster, Cancel);

@@ -23,7 +23,7 @@ public sealed class TillsSampleSpec : ClusterTest
     public async Task The_commands_print_what_the_README_says_and_a_killed_till_loses_no_sale()
     {
         TakesLong();
-        using var turn = ClusterTurn.Take();
+        using var turn = ClusterTurn.ForProcesses(3);
         var readme = await File.ReadAllLinesAsync(Path.Combine(AppContext.BaseDirectory, "Offline", "Tills.md"), Cancel);
         var sample = StartSample();
         using var headquarters = await FindAsync("headquarters", sample);
@@ -77,11 +77,7 @@ public sealed class TillsSampleSpec : ClusterTest
         throw new InvalidOperationException($"The sample has ended without starting {name}.");
     }
 
-    private Process StartSample(params string[] more)
-    {
-        const string patient = "--GossipCluster:HttpServer:TimeoutDefault=60s";
-        return Start([BuiltProgram.PathOf("Tills"), $"--port={_ports.First}", patient, .. more]);
-    }
+    private Process StartSample(params string[] more) => Start([BuiltProgram.PathOf("Tills"), $"--port={_ports.First}", .. more]);
 
     private Process Start(string[] arguments)
     {

@@ -22,7 +22,7 @@ public sealed class RedisAppSpec : ClusterTest
     public async Task Cache_SignalR_and_Data_Protection_work_while_nodes_are_cut_off_and_killed()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, LinkFaults = true });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n1"], Redis = true, LinkFaults = true });
         for (var instance = 0; instance < 3; instance++) await StartAsync(cluster, instance);
         await ShareAsync(0, 1);
         await ShareAsync(1, 2);

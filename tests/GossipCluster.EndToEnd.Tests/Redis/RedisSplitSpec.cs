@@ -15,7 +15,6 @@ public sealed class RedisSplitSpec : ClusterTest
             Redis = true,
             LinkFaults = true,
             Extra = ["--partitions", "8"],
-            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT"] = "60s" },
         });
         using var one = await RedisClient.ConnectAsync(cluster[0].RedisPort);
         using var other = await RedisClient.ConnectAsync(cluster[1].RedisPort);

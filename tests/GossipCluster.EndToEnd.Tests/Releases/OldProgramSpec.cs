@@ -107,7 +107,7 @@ public sealed class OldProgramSpec : ClusterTest
         await members[0].StopAsync();
         members[0].Install(null);
         await members[0].RestartAsync();
-        Assert.Equal(3, await members[0].Exited.WaitAsync(Patience, Cancel));
+        Assert.Equal(3, await members[0].ExitCodeAsync(Patience, Cancel));
         await WaitForLogAsync(members[0], "These members have version 0.4 or older");
 
         await members[1].StopAsync();

@@ -158,7 +158,7 @@ public sealed class ReleaseSpec : ClusterTest
 
         await Eventually.EqualAsync(false, _ => SendHeartbeatAsync(), Patience, Cancel);
 
-        Assert.Equal(3, await node.Exited.WaitAsync(Patience, Cancel));
+        Assert.Equal(3, await node.ExitCodeAsync(Patience, Cancel));
         var log = await node.LogAsync(Cancel);
         Assert.Contains("members have version 0.4 or older: n2. This version runs only beside 0.5", log, StringComparison.Ordinal);
 

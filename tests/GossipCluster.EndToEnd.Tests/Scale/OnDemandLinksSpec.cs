@@ -4,19 +4,20 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Scale;
 
-/// <summary>A small cluster of processes that runs like a large one: links open on demand, and gossip finds failures.</summary>
+/// <summary>A small cluster that runs like a large one: links open on demand, and gossip finds failures.</summary>
 public sealed class OnDemandLinksSpec : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly HttpClient Http = new();
 
-    [Theory(DisableParallelization = true)]
+    [Theory]
     [InlineData("direct")]
     [InlineData("cooperative")]
     public async Task A_kill_a_pause_a_join_and_a_restart_lose_nothing(string route)
     {
         TakesLong(inEveryFifth: route == "cooperative");
-        var cluster = await StartCompleteAsync(5, PlanWith(("GOSSIPCLUSTER__DISSEMINATION__ROUTE", route)));
+        var plan = PlanWith(("GOSSIPCLUSTER__DISSEMINATION__ROUTE", route)) with { Processes = ["n4", "n5"] };
+        var cluster = await StartCompleteAsync(5, plan);
         var writers = new SteadyWriters(cluster.Take(3), pause: TimeSpan.FromMilliseconds(100), Cancel);
 
         await cluster[3].KillAsync();
@@ -38,7 +39,7 @@ public sealed class OnDemandLinksSpec : ClusterTest
     public async Task Idle_links_close_but_members_stay_reachable_and_report_their_load()
     {
         TakesLong(inEveryFifth: true);
-        var cluster = await StartCompleteAsync(4, PlanWith());
+        var cluster = await StartCompleteAsync(4, PlanWith() with { Processes = ["n1"] });
 
         await Eventually.EqualAsync(0, _ => OpenLinksAsync(cluster[0]), Patience, Cancel);
 

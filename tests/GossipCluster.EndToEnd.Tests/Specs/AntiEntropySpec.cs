@@ -12,6 +12,8 @@ public sealed class AntiEntropySpec : MultiNodeSpec
     // The simulator has one shard on each node.
     private static readonly ClusterPlan TwoShards = new()
     {
+        Processes = ClusterPlan.EveryNode,
+        PartsMayFail = true,
         LinkFaults = true,
         Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__SHARDS__SHARD_COUNT"] = "2" },
     };

@@ -13,7 +13,7 @@ public sealed class ClientMemorySpec : LimitedMemorySpec
     public async Task Stalled_clients()
     {
         TakesLong();
-        var node = (await StartCompleteAsync(1, new ClusterPlan { Environment = HeapOf(192), Redis = true, IsPatient = true }))[0];
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Environment = HeapOf(192), Redis = true }))[0];
         using var client = await ConnectAsync(node);
         var stalled = new List<RedisClient>();
         for (var room = 0; room < 20; room++) await StallAsync(Invariant($"SUBSCRIBE room{room}\r\n"));
@@ -50,7 +50,7 @@ public sealed class ClientMemorySpec : LimitedMemorySpec
     public async Task Alarms()
     {
         TakesLong();
-        var node = (await StartCompleteAsync(1, new ClusterPlan { Environment = HeapOf(192), Redis = true, IsPatient = true }))[0];
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Environment = HeapOf(192), Redis = true }))[0];
         using var client = await ConnectAsync(node);
         Assert.Equal(0, await ExitCodeAsync(node, "types", "set", "redis", "evict=true"));
         await RunAllAsync(client, Enumerable.Range(0, 10).Select(key => Invariant($"SET cached:{key} {Text} EX 3600")));

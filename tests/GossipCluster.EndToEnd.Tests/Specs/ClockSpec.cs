@@ -17,6 +17,7 @@ public sealed class ClockSpec : MultiNodeSpec
         using var behind = new OwnClock(TimeSpan.FromHours(-7));
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
+            Processes = ["n3"],
             LinkFaults = true,
             EnvironmentOf = name => name switch { "n2" => ahead.Environment, "n3" => behind.Environment, _ => new Dictionary<string, string>(StringComparer.Ordinal) },
         });
@@ -100,8 +101,8 @@ public sealed class ClockSpec : MultiNodeSpec
         using var clock = new OwnClock(TimeSpan.Zero);
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
+            Processes = ["n3"],
             Redis = true,
-            IsPatient = true,
             Extra = ["--partitions", "8"],
             EnvironmentOf = name => name == "n3" ? clock.Environment : new Dictionary<string, string>(StringComparer.Ordinal),
         });
@@ -133,6 +134,7 @@ public sealed class ClockSpec : MultiNodeSpec
         using var clock = new OwnClock(TimeSpan.Zero);
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
+            Processes = ["n2", "n3"],
             Redis = true,
             Extra = ["--partitions", "8"],
             EnvironmentOf = name => name == "n3" ? clock.Environment : new Dictionary<string, string>(StringComparer.Ordinal),
@@ -160,7 +162,7 @@ public sealed class ClockSpec : MultiNodeSpec
         using var clock = new OwnClock(TimeSpan.Zero);
         var cluster = await StartCompleteAsync(2, new ClusterPlan
         {
-            IsPatient = true,
+            Processes = ["n2"],
             LinkFaults = true,
             Extra = ["--partitions", "8"],
             EnvironmentOf = name => name == "n2" ? clock.Environment : new Dictionary<string, string>(StringComparer.Ordinal),

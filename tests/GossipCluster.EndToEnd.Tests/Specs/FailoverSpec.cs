@@ -15,20 +15,22 @@ public sealed class FailoverSpec : ClusterTest
     private const int RequestsBeforeFailure = 1000;
     private static readonly TimeSpan StallMax = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly ClusterPlan Plan = new() { Processes = ClusterPlan.EveryNode };
     private NamespaceNetwork? _network;
 
     [Fact(DisableParallelization = true)]
     public async Task If_a_node_is_killed_only_its_current_requests_may_fail()
     {
         TakesLong();
-        await FailEachAsync(await StartCompleteAsync(), TimeSpan.FromSeconds(5), node => node.KillAsync(), node => node.RestartAsync());
+        await FailEachAsync(await StartCompleteAsync(3, Plan), TimeSpan.FromSeconds(5), node => node.KillAsync(), node => node.RestartAsync());
     }
 
     [Fact(DisableParallelization = true)]
     public async Task If_a_node_hangs_only_its_current_requests_may_fail_and_none_takes_long()
     {
         TakesLong();
-        await FailEachAsync(await StartCompleteAsync(), TimeSpan.FromSeconds(30), node => node.PauseAsync(), node => node.ResumeAsync());
+        var cluster = await StartCompleteAsync(3, Plan);
+        await FailEachAsync(cluster, TimeSpan.FromSeconds(30), node => node.PauseAsync(), node => node.ResumeAsync());
     }
 
     [Fact(DisableParallelization = true)]

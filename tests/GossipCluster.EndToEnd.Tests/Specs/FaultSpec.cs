@@ -13,7 +13,7 @@ public sealed class FaultSpec : MultiNodeSpec
     public async Task Kills_during_a_ring_change()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n1", "n4"] });
         await Healing.IncrementAsync(cluster[0], Counters, 1, Cancel);
         var joining = cluster.Add();
         await joining.WaitReadyAsync(Patience, Cancel);
@@ -31,7 +31,7 @@ public sealed class FaultSpec : MultiNodeSpec
     public async Task Kills_during_recovery()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         await Healing.IncrementAsync(cluster[0], Counters, 2, Cancel);
         await cluster[2].KillAsync();
         for (var death = 0; death < 4; death++)
@@ -54,7 +54,7 @@ public sealed class FaultSpec : MultiNodeSpec
     {
         SmallDisk.RequireRoot();
         TakesLong();
-        var cluster = Start(3, new ClusterPlan { Later = ["n3"] });
+        var cluster = Start(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, Later = ["n3"] });
         using var disk = SmallDisk.Under(cluster[2], megabytes: 32);
         try
         {

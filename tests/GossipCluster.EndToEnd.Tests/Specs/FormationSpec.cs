@@ -7,7 +7,7 @@ namespace GossipCluster.EndToEnd.Tests.Specs;
 public sealed class FormationSpec : MultiNodeSpec
 {
     [Fact(DisplayName = "A cluster forms from one seed, and all its nodes can restart at once")]
-    public Task Forms_from_one_seed() => PlayAsync(MultiNodeConfig.Of(3, new ClusterPlan { Seeds = 1 }), async play =>
+    public Task Forms_from_one_seed() => PlayAsync(MultiNodeConfig.Of(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, Seeds = 1 }), async play =>
     {
         TakesLong();
         await play.Client.Sets.AddAsync("specs", "roles", play.Role.Name, cancel: Cancel);
@@ -71,7 +71,7 @@ public sealed class FormationSpec : MultiNodeSpec
     public async Task Nodes_join_and_leave_while_another_is_unreachable()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { LinkFaults = true });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n5"], LinkFaults = true });
         await Healing.IncrementAsync(cluster[0], 200, 1, Cancel);
         cluster.Add();
         cluster.Add();
@@ -106,6 +106,7 @@ public sealed class FormationSpec : MultiNodeSpec
 
         await cluster[2].RestartAsync();
         await SaysAsync(cluster[2], named);
+        Assert.Equal(3, await cluster[2].ExitCodeAsync(Patience, Cancel));
 
         Assert.Equal(["n1", "n2"], (await cluster[0].Client.MembersAsync(Cancel)).Select(member => member.Name).Order(StringComparer.Ordinal));
         await cluster[1].Client.Counters.IncrementAsync("pages", "home", cancel: Cancel);

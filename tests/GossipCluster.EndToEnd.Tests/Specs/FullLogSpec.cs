@@ -23,7 +23,7 @@ public sealed class FullLogSpec : MultiNodeSpec
     {
         TakesLong();
         var bound = new BoundedLog("n3", pages: 256);
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { EnvironmentOf = bound.EnvironmentOf });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, EnvironmentOf = bound.EnvironmentOf });
         var (one, two, full) = (cluster[0], cluster[1], cluster[2]);
         var written = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await FillAsync(cluster, async () => (await full.Client.ReadinessAsync(Cancel)).Sentence.Contains("it cannot write to its disk", StringComparison.Ordinal), written);
@@ -74,7 +74,7 @@ public sealed class FullLogSpec : MultiNodeSpec
     {
         TakesLong();
         var bound = new BoundedLog("n3", pages: 256);
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, IsPatient = true, EnvironmentOf = bound.EnvironmentOf });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, EnvironmentOf = bound.EnvironmentOf });
         await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
         using var client = await RedisClient.ConnectAsync(cluster[2].RedisPort);
         var value = new string('x', 20_000);
@@ -95,7 +95,7 @@ public sealed class FullLogSpec : MultiNodeSpec
     {
         TakesLong();
         var bound = new BoundedLog("n3", pages: 256);
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { IsPatient = true, EnvironmentOf = bound.EnvironmentOf });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"], EnvironmentOf = bound.EnvironmentOf });
         var full = cluster[2];
         var written = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await Eventually.TrueAsync(WriteMoreAsync, 3 * Patience, Cancel);

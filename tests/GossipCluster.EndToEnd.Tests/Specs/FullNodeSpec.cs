@@ -14,7 +14,7 @@ public sealed partial class FullNodeSpec : LimitedMemorySpec
     public async Task A_small_node_among_large_ones()
     {
         TakesLong();
-        var plan = new ClusterPlan { EnvironmentOf = name => HeapOf(name == "n3" ? 160 : 640), Redis = true, IsPatient = true };
+        var plan = new ClusterPlan { EnvironmentOf = name => HeapOf(name == "n3" ? 160 : 640), Redis = true };
         var cluster = await StartCompleteAsync(3, plan);
         var small = cluster[2];
         using var client = await ConnectAsync(cluster[0]);
@@ -42,7 +42,7 @@ public sealed partial class FullNodeSpec : LimitedMemorySpec
     {
         TakesLong();
         var heap = 320;
-        var cluster = await StartCompleteAsync(1, new ClusterPlan { EnvironmentOf = _ => HeapOf(heap), Redis = true, IsPatient = true });
+        var cluster = await StartCompleteAsync(1, new ClusterPlan { EnvironmentOf = _ => HeapOf(heap), Redis = true });
         var node = cluster[0];
         using (var client = await ConnectAsync(node))
         {
@@ -82,7 +82,7 @@ public sealed partial class FullNodeSpec : LimitedMemorySpec
     public async Task A_full_queue()
     {
         TakesLong();
-        var plan = new ClusterPlan { EnvironmentOf = name => HeapOf(name == "n1" ? 640 : 128), Redis = true, IsPatient = true };
+        var plan = new ClusterPlan { EnvironmentOf = name => HeapOf(name == "n1" ? 640 : 128), Redis = true };
         var cluster = await StartCompleteAsync(3, plan);
         using var producer = await ConnectAsync(cluster[0]);
         using var worker = await ConnectAsync(cluster[1]);

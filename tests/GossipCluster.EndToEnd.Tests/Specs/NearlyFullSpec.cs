@@ -16,7 +16,7 @@ public sealed class NearlyFullSpec : MultiNodeSpec
     {
         TakesLong();
         var limit = new Dictionary<string, string>(StringComparer.Ordinal) { ["DOTNET_GCHeapHardLimit"] = Invariant($"0x{HeapBytes:x}") };
-        var cluster = await StartCompleteAsync(4, new ClusterPlan { Environment = limit, Redis = true, IsPatient = true });
+        var cluster = await StartCompleteAsync(4, new ClusterPlan { Environment = limit, Redis = true });
         using var redis = await RedisClient.ConnectAsync(cluster[0].RedisPort);
         await Eventually.EqualAsync("+OK", _ => redis.RunAsync("SET first value"), Patience, Cancel);
         var written = await FillAsync(redis);

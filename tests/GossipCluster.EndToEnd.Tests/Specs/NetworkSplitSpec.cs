@@ -22,7 +22,9 @@ public sealed class NetworkSplitSpec : SplitSpec
         return base.InitializeAsync();
     }
 
-    [Fact(DisplayName = "If a host is disconnected for ten seconds under load, clients of the other hosts lose nothing, and it catches up soon after")]
+    [Fact(
+        DisplayName = "If a host is disconnected for ten seconds under load, clients of the other hosts lose nothing, and it catches up soon after",
+        DisableParallelization = true)]
     public async Task A_pulled_cable()
     {
         var cluster = await StartCompleteAsync(3, Plan);
@@ -40,7 +42,9 @@ public sealed class NetworkSplitSpec : SplitSpec
         foreach (var node in cluster) await load.AssertNothingLostAsync(node, Cancel);
     }
 
-    [Fact(DisplayName = "A network that loses a tenth of all packets slows requests down but loses no data")]
+    [Fact(
+        DisplayName = "A network that loses a tenth of all packets slows requests down but loses no data",
+        DisableParallelization = true)]
     public async Task A_lossy_network()
     {
         var cluster = await StartCompleteAsync(3, Plan);

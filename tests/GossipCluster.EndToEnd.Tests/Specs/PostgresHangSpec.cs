@@ -31,6 +31,7 @@ public sealed class PostgresHangSpec : MultiNodeSpec
         (relayed.Host, relayed.Port) = ("127.0.0.1", _relay.Port);
         var cluster = await StartCompleteAsync(3, new ClusterPlan
         {
+            Processes = ClusterPlan.EveryNode,
             EnvironmentOf = name => PostgresDatabase.EnvironmentOf(name == "n3" ? relayed : direct),
             Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__STORAGE__CALL_TIMEOUT"] = callTimeout },
         });

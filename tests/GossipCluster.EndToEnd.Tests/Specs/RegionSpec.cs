@@ -20,6 +20,7 @@ public sealed class RegionSpec : ClusterTest
         TakesLong();
         var cluster = await StartCompleteAsync(2, new ClusterPlan
         {
+            Processes = ["n1", "n2", "n3", "n4"],
             LinkFaults = true,
             Redis = true,
             Extra = ["--partitions", "8"],

@@ -17,7 +17,7 @@ public sealed class RestartSpec : MultiNodeSpec
         TakesLong();
         // Only Linux provides the loopback addresses besides 127.0.0.1 without configuration.
         Platform.RequireLinux("a second loopback address");
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { LinkFaults = true });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n2"], LinkFaults = true });
         for (var round = 1; round <= 3; round++)
         {
             await cluster[1].Client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
@@ -34,7 +34,7 @@ public sealed class RestartSpec : MultiNodeSpec
     public async Task The_first_seed_dies_and_comes_back()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { LinkFaults = true });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n1"], LinkFaults = true });
         await cluster[0].KillAsync();
         await cluster[1].Client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
         var added = cluster.Add();
@@ -53,7 +53,7 @@ public sealed class RestartSpec : MultiNodeSpec
     public async Task A_rolling_restart()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync();
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode });
         using var load = new RetryingLoad([.. cluster], Cancel);
         await load.RunForAsync(LoadTime);
         foreach (var node in cluster)

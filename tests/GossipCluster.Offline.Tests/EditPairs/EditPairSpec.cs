@@ -8,7 +8,7 @@ namespace GossipCluster.Offline.Tests.EditPairs;
 public sealed class EditPairSpec : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
-    private static readonly ClusterPlan Plan = new() { LinkFaults = true, IsPatient = true, Extra = ["--partitions", "4"] };
+    private static readonly ClusterPlan Plan = new() { LinkFaults = true, Extra = ["--partitions", "4"] };
     private static readonly WriteOptions ToAll = new() { PW = Quorum.All };
     private static readonly ReadOptions FromAll = new() { PR = Quorum.All };
 

@@ -124,6 +124,7 @@ public abstract class KubernetesTest
         KubernetesTools.Require("kube-apiserver");
         NamespaceNetwork.Require();
 
+        using var turn = ClusterTurn.ForProcesses(5);
         var folder = Directory.CreateTempSubdirectory("gossip-kubernetes-");
         try
         {

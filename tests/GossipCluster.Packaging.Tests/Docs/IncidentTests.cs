@@ -14,7 +14,7 @@ public sealed class IncidentTests : ClusterTest
     private readonly Dictionary<string, string> _third = new(StringComparer.Ordinal);
 
     private ClusterPlan Plan =>
-        new() { IsPatient = true, Extra = ["--seeds-to-form", "3"], EnvironmentOf = name => name == "n3" ? _third : [] };
+        new() { Processes = ClusterPlan.EveryNode, Extra = ["--seeds-to-form", "3"], EnvironmentOf = name => name == "n3" ? _third : [] };
 
     [Fact]
     public async Task A_node_is_down_and_later_a_majority_is_lost()

@@ -38,6 +38,7 @@ public sealed class ImageTests : IAsyncLifetime
         Platform.Require("tini");
         var (image, compose) = (Dockerfile.Read(), new ComposeFile());
         var app = await ImageFiles.MakeAsync(image, _folder);
+        using var turn = ClusterTurn.ForProcesses(3);
         var addresses = AddressesOf(compose.Services.Select(service => service.Name));
         user ??= image.Single("USER").Arguments;
         Container ContainerOf(NodeService service) => new(image, app, _folder, service, addresses) { UserIds = user };

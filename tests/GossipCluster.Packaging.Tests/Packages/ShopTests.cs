@@ -24,8 +24,8 @@ public sealed class ShopTests : ClusterTest
         Assert.False(File.Exists($"{_folder}/Embedded/out/Yarp.ReverseProxy.dll"));
         Assert.True(File.Exists($"{_folder}/Node/out/Yarp.ReverseProxy.dll"));
 
-        using (ClusterTurn.Take()) await ShopAsync("Embedded", cluster: null);
-        await ShopAsync("Node", await StartCompleteAsync());
+        using (ClusterTurn.ForProcesses(3)) await ShopAsync("Embedded", cluster: null);
+        await ShopAsync("Node", await StartCompleteAsync(3, new ClusterPlan { Processes = ["n1"] }));
     }
 
     protected override ValueTask CleanUpAsync()

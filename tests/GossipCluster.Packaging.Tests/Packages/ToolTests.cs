@@ -29,7 +29,7 @@ public sealed class ToolTests : IDisposable
         await InstallAsync();
         Assert.Equal(VersionTests.OfPackages, (await Command.SucceedAsync([Gossip, "--version"], _folder)).Trim());
 
-        using var turn = ClusterTurn.Take();
+        using var turn = ClusterTurn.ForProcesses(3);
         await RunClusterAsync();
         await RunUnitAsync();
     }
@@ -129,8 +129,6 @@ public sealed class ToolTests : IDisposable
         };
         start.Environment.Remove("GOSSIP_NODE_BINARY");
 
-        // The first request compiles much code, which takes long on a busy machine.
-        start.Environment["GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT"] = "60s";
         using var process = Platform.Start(start);
         try
         {

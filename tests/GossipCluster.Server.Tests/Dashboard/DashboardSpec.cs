@@ -82,7 +82,7 @@ public sealed class DashboardSpec(Application application) : ClusterTest
     {
         await using var page = await DashboardPage.StartAsync();
         var secret = new Dictionary<string, string> { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create() };
-        var cluster = await StartCompleteAsync(2, new ClusterPlan { IsPatient = true, Environment = secret });
+        var cluster = await StartCompleteAsync(2, new ClusterPlan { Processes = ["n1"], Environment = secret });
         var created = await cluster[0].Client.JsonAsync(HttpMethod.Post, "/cluster/tokens", """{"name":"viewer","permissions":["observe"]}""", cancel: Cancel);
 
         await page.OpenAsync(new UriBuilder(cluster[0].Url) { UserName = "viewer", Password = created.GetProperty("token").GetString() }.Uri, "/dashboard/");

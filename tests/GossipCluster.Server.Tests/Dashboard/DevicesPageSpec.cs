@@ -9,7 +9,7 @@ public sealed class DevicesPageSpec : ClusterTest
     {
         TakesLong();
         await using var page = await DashboardPage.StartAsync();
-        var node = (await StartCompleteAsync(1, new ClusterPlan { IsPatient = true, Extra = ["--partitions", "4"] }))[0];
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Extra = ["--partitions", "4"] }))[0];
         await node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);
         await node.Client.JsonAsync(HttpMethod.Put, "/types/shops/buckets/north/documents/tea", "{}", Cancel);
         await RegisterAsync("a%26b", "<img src=x>");

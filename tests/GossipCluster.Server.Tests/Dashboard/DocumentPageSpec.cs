@@ -9,7 +9,7 @@ public sealed class DocumentPageSpec : ClusterTest
     {
         TakesLong();
         await using var page = await DashboardPage.StartAsync();
-        var node = (await StartCompleteAsync(1, new ClusterPlan { IsPatient = true, Extra = ["--partitions", "4"] }))[0];
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Extra = ["--partitions", "4"] }))[0];
         await PutAsync("shop", """{"props":{"datatype":"document","indexes":["/customer","/<img>","(/customer,desc(/price))"]}}""");
         await PutAsync("shop/buckets/orders/documents/%3Cimg%3E", """{"customer":"a&b","price":3.50,"<img>":{"b":"<img src=x>\u202e"}}""");
         for (var i = 0; i < 55; i++) await PutAsync($"shop/buckets/orders/documents/order-{i}", """{"customer":"bob"}""");

@@ -9,7 +9,7 @@ public sealed class TopPageSpec : ClusterTest
     {
         TakesLong();
         await using var page = await DashboardPage.StartAsync();
-        var node = (await StartCompleteAsync(1, new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "4"] }))[0];
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Redis = true, Extra = ["--partitions", "4"] }))[0];
         await page.OpenAsync(node.Url, "/dashboard");
         await page.FollowAsync("Top");
         await page.ShowsAsync("#big-keys", "None");

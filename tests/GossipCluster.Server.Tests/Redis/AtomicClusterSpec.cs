@@ -8,13 +8,13 @@ public sealed class AtomicClusterSpec : ClusterTest
     private const string Take = "MULTI; LMOVE todo doing LEFT RIGHT; INCR taken; EXEC";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "4"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "4"] };
 
     [Fact]
     public async Task A_worker_gets_each_job_once_and_no_error_while_each_other_node_is_killed()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ClusterPlan.EveryNode });
         var next = 1;
         foreach (var (place, victim) in cluster.Index())
         {
@@ -59,7 +59,7 @@ public sealed class AtomicClusterSpec : ClusterTest
     public async Task A_move_that_begins_as_the_majority_falls_silent_is_refused_for_certain_or_goes_on_waiting()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n2", "n3"] });
         using var worker = await ConnectAsync(cluster[0]);
         using var producer = await ConnectAsync(cluster[0]);
         foreach (var node in cluster.Skip(1)) await node.PauseAsync();

@@ -2,7 +2,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Node.Tests.Redis;
 
-/// <summary>One node process that serves Redis clients. The tests that share it run one after another.</summary>
+/// <summary>One node that serves Redis clients. The tests that share it run one after another.</summary>
 [Slow]
 public sealed class RedisNode : IAsyncLifetime
 {
@@ -34,14 +34,7 @@ public sealed class RedisNode : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        // On a busy machine, a large write can take longer than the default timeout.
-        _cluster = ProcessCluster.Start(1, new ClusterPlan
-        {
-            Redis = true,
-            Extra = ["--partitions", "8"],
-            Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT"] = "60s" },
-        });
-        await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), TestContext.Current.CancellationToken);
+        _cluster = await ProcessCluster.StartSharedAsync(1, new ClusterPlan { Redis = true, Extra = ["--partitions", "8"] });
     }
 
     public async ValueTask DisposeAsync()

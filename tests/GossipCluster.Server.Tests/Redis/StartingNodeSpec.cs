@@ -8,12 +8,7 @@ public sealed class StartingNodeSpec : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    private static readonly ClusterPlan Plan = new()
-    {
-        Redis = true,
-        Extra = ["--partitions", "4"],
-        Environment = new Dictionary<string, string>(StringComparer.Ordinal) { ["GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT"] = "60s" },
-    };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "4"] };
 
     [Fact]
     public async Task Clients_avoid_a_node_until_it_is_ready()

@@ -13,7 +13,7 @@ public sealed class StrictQuorumSpec : ClusterTest
     public async Task With_all_primaries_no_request_returns_what_it_removes()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, Extra = ["--partitions", "4"] });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"], Redis = true, Extra = ["--partitions", "4"] });
         using var client = await RedisClient.ConnectAsync(cluster[0].RedisPort);
         await Eventually.EqualAsync(":0; :0", _ => client.RunAsync("DELIFEQ k x; DELIFEQ jobs x"), Patience, Cancel);
         Assert.Equal("+OK; :1", await client.RunAsync("SET k 7; RPUSH jobs a"));
@@ -44,7 +44,7 @@ public sealed class StrictQuorumSpec : ClusterTest
     public async Task A_value_that_a_pipeline_has_not_delivered_stays_when_a_primary_falls_silent()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Redis = true, Extra = ["--partitions", "4"] });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n3"], Redis = true, Extra = ["--partitions", "4"] });
         using var client = await RedisClient.ConnectAsync(cluster[0].RedisPort);
         await Eventually.EqualAsync("+OK; :0", _ => client.RunAsync("SET k 7; DELIFEQ k x"), Patience, Cancel);
         using var http = new HttpClient { BaseAddress = cluster[0].Url };

@@ -34,9 +34,7 @@ public sealed class LocalCluster : IHttpNode, IAsyncLifetime
     {
         var cancel = TestContext.Current.CancellationToken;
         var seeds = string.Join(',', Enumerable.Range(0, 3).Select(i => $"127.0.0.1:{_ports.First + i}"));
-
-        // On a busy machine, a request can take longer than the default timeout.
-        var environment = new Hashtable { ["GOSSIPCLUSTER__HTTP_SERVER__TIMEOUT_DEFAULT"] = "60s" };
+        var environment = new Hashtable();
         for (var i = 0; i < 3; i++)
         {
             string[] args =
@@ -96,7 +94,8 @@ public sealed class LocalCluster : IHttpNode, IAsyncLifetime
 public sealed record LocalNode(string Name, Uri Address, int RedisPort) : IHttpNode;
 
 /// <summary>One cluster for all tests that need three nodes in this process, because such nodes share their instruments.</summary>
-[CollectionDefinition(Name)]
+/// <remarks>For the same reason, no other test runs beside them.</remarks>
+[CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class LocalClusterTests : ICollectionFixture<LocalCluster>
 {
     public const string Name = "local cluster";

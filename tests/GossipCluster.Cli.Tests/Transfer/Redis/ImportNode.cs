@@ -17,17 +17,15 @@ public sealed class ImportNode : IAsyncDisposable
     /// <summary>Deletes all Redis keys, and returns a connection.</summary>
     public async Task<RedisClient> EmptyAsync()
     {
-        _cluster ??= ProcessCluster.Start(1, new ClusterPlan
+        _cluster ??= await ProcessCluster.StartSharedAsync(1, new ClusterPlan
         {
             Redis = true,
-            IsPatient = true,
             Extra = ["--partitions", "8"],
             Environment = new Dictionary<string, string>(StringComparer.Ordinal)
             {
                 ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create(),
             },
         });
-        await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), TestContext.Current.CancellationToken);
         var client = await RedisClient.ConnectAsync(Node.RedisPort);
         await Eventually.EqualAsync("+OK; +OK", _ => client.RunAsync($"AUTH {Node.Token}; FLUSHALL"), client.Patience);
         return client;

@@ -137,7 +137,7 @@ internal sealed class FaultRunner(ProcessCluster cluster, HistoryRecorder histor
         await Eventually.TrueAsync(
             async token =>
             {
-                if (!node.IsRunning) throw new InvalidOperationException($"{node.Name} ended with exit code {await node.Exited}.");
+                if (!node.IsRunning) throw new InvalidOperationException($"{node.Name} has ended.");
                 return (await node.Client.ReadinessAsync(token)) is var readiness && readiness.IsReady ? null : $"{node.Name}: {readiness.Sentence}";
             },
             RefillPatience,

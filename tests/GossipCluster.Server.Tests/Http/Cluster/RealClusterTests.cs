@@ -10,15 +10,16 @@ namespace GossipCluster.Node.Tests.Http.Cluster;
 [Slow]
 public sealed class RealCluster : IHttpNode, IAsyncLifetime
 {
-    private readonly SharedCluster _shared = new();
+    // The tests read metrics, which nodes in one process would share.
+    private static readonly ClusterPlan Plan = new() { Processes = ClusterPlan.EveryNode };
 
     public ProcessCluster Nodes { get; private set; } = null!;
 
     public Uri Address => Nodes[1].Url;
 
-    public async ValueTask InitializeAsync() => Nodes = await _shared.CompleteAsync();
+    public async ValueTask InitializeAsync() => Nodes = await ProcessCluster.StartSharedAsync(3, Plan);
 
-    public ValueTask DisposeAsync() => _shared.DisposeAsync();
+    public ValueTask DisposeAsync() => Nodes?.DisposeAsync() ?? ValueTask.CompletedTask;
 }
 
 /// <summary>Runs the tests of the node in memory against a real cluster.</summary>

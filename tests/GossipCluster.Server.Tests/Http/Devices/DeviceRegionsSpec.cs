@@ -16,7 +16,6 @@ public sealed class DeviceRegionsSpec : ClusterTest
         TakesLong();
         var cluster = await StartCompleteAsync(2, new ClusterPlan
         {
-            IsPatient = true,
             Extra = ["--partitions", "4"],
             ExtraOf = name => ["--region", name == "n1" ? "eu" : "us"],
         });
@@ -39,7 +38,6 @@ public sealed class DeviceRegionsSpec : ClusterTest
         Dictionary<string, string> old = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "elements" };
         var cluster = await StartCompleteAsync(2, new ClusterPlan
         {
-            IsPatient = true,
             Extra = ["--partitions", "4"],
             ExtraOf = name => ["--region", name == "n1" ? "eu" : "us"],
             EnvironmentOf = name => name == "n2" ? old : [],

@@ -28,7 +28,7 @@ public sealed class GrowthSpec : ClusterTest
             ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create(),
             ["GOSSIPCLUSTER__WATCH__WATCHERS_MAX"] = "10",
         };
-        var plan = new ClusterPlan { IsPatient = true, Environment = environment, Extra = ["--partitions", "4"] };
+        var plan = new ClusterPlan { Environment = environment, Extra = ["--partitions", "4"] };
         var node = (await StartCompleteAsync(2, plan))[0];
         await node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);
         using var reader = await ClientOfAsync(node, "read");

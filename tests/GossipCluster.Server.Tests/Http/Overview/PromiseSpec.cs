@@ -22,7 +22,7 @@ public sealed class PromiseSpec : ClusterTest
     public async Task A_node_that_is_cut_off_or_left_alone_does_what_the_doctor_and_the_dashboard_say()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n2", "n3"] });
         var (n1, n2, n3) = (cluster[0], cluster[1], cluster[2]);
         await Probe.PrepareAsync(cluster);
         await SaysAsync(DashboardAsync, n1, "All reads and writes are served.");
@@ -84,7 +84,7 @@ public sealed class PromiseSpec : ClusterTest
     public async Task A_node_without_a_copy_of_a_key_does_what_the_doctor_says()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(2, Plan with { Extra = ["--partitions", "16"] });
+        var cluster = await StartCompleteAsync(2, Plan with { Processes = ["n2"], Extra = ["--partitions", "16"] });
         var store = cluster[0].Client;
         foreach (var (name, dataType) in new[] { ("one", "set"), ("stock", "limit"), ("redis", "map") })
         {

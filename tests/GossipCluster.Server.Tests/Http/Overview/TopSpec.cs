@@ -15,13 +15,13 @@ public sealed class TopSpec : ClusterTest
     private const string SlowScript = "for i = 1, 30000 do redis.call('INCR', KEYS[1]) end for i = 1, 2e7 do end";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     [Fact]
     public async Task A_hot_key_a_huge_key_a_slow_script_and_a_slow_disk_are_found_from_another_node()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n3"] });
         using var redis = await RedisClient.ConnectAsync(cluster[1].RedisPort);
         await Eventually.EqualAsync("+OK", _ => redis.RunAsync("SET banner 1"), Patience, Cancel);
         await redis.RunAsync(string.Join("; ", Enumerable.Range(0, 3000).Select(i => $"SET other:{i} 1")));

@@ -8,13 +8,13 @@ namespace GossipCluster.Node.Tests.Http.Schema;
 public sealed class UniqueClusterSpec : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Plan = new() { IsPatient = true, Extra = ["--partitions", "4"] };
+    private static readonly ClusterPlan Plan = new() { Extra = ["--partitions", "4"] };
 
     [Fact]
     public async Task A_declaration_needs_all_members_once_and_searches_all_partitions()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n3"] });
         var client = cluster[0].Client;
         await client.CreateAtomicTypeAsync("users", "document", Cancel);
         await client.AddIndexesAsync("users", ["unique(/id)"], Cancel);

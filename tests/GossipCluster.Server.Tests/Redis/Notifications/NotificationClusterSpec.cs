@@ -9,13 +9,13 @@ public sealed class NotificationClusterSpec : ClusterTest
     private const string Set = "CONFIG SET notify-keyspace-events";
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "8"] };
 
     [Fact]
     public async Task Each_node_publishes_the_writes_and_expiries_of_all_nodes_once_also_while_one_is_dead()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ["n1"] });
         foreach (var node in cluster) await WaitForWritesAsync(node);
         using var sharded = await RedisClient.ConnectAsync(cluster[2].RedisPort);
         await sharded.RunAsync("SSUBSCRIBE room");
@@ -61,6 +61,7 @@ public sealed class NotificationClusterSpec : ClusterTest
         using var ports = PortRange.Take();
         var plan = Plan with
         {
+            Processes = ["n1"],
             Extra = [.. Plan.Extra, "--redis-atomic", $"127.0.0.1:{ports.First}"],
             Environment = new Dictionary<string, string> { ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create() },
         };

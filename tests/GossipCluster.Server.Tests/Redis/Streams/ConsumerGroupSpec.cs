@@ -6,13 +6,13 @@ namespace GossipCluster.Node.Tests.Redis.Streams;
 public sealed class ConsumerGroupSpec : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
-    private static readonly ClusterPlan Plan = new() { Redis = true, IsPatient = true, Extra = ["--partitions", "4"] };
+    private static readonly ClusterPlan Plan = new() { Redis = true, Extra = ["--partitions", "4"] };
 
     [Fact]
     public async Task Each_entry_arrives_once_while_each_node_is_killed_and_that_of_a_lost_consumer_is_claimed()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, Plan);
+        var cluster = await StartCompleteAsync(3, Plan with { Processes = ClusterPlan.EveryNode });
         var next = 1;
         foreach (var (place, victim) in cluster.Index())
         {
