@@ -8,6 +8,7 @@
     - href: start/guarantees.md
     - href: start/limits.md
     - href: start/healing.md
+    - href: start/contents.md
     - href: ../CHANGELOG.md
 - name: Recipes
   items:
