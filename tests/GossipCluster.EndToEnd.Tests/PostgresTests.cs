@@ -13,7 +13,11 @@ public sealed class PostgresTests : ClusterTest
     public async Task Killing_all_nodes_on_PostgreSQL_at_once_under_load_loses_no_acknowledged_write()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, Environment = PostgresDatabase.EnvironmentOf(_database!.Connection) });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan
+        {
+            Processes = ClusterPlan.EveryNode,
+            Environment = PostgresDatabase.EnvironmentOf(_database!.Connection),
+        });
         using var load = new Load(cluster, Cancel);
         await load.RunUntilAsync(Load.Duration / 2, Cancel);
 

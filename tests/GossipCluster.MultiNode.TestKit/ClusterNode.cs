@@ -82,7 +82,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private ProcessRun Process => Run as ProcessRun ?? throw new InvalidOperationException(
         $"{Name} runs in the process of the tests. Add it to {nameof(ClusterPlan)}.{nameof(ClusterPlan.Processes)}.");
 
-    /// <summary>Waits until the node has ended, and returns its exit code. Without this call, a node that ends by itself fails the test.</summary>
+    /// <summary>Waits for the end of the node. Without this call, a node that ends by itself fails the test.</summary>
     public Task<int> ExitCodeAsync(TimeSpan within, CancellationToken cancel = default)
     {
         _isEndExpected = true;

@@ -84,7 +84,7 @@ public sealed class ClusterTurn : IDisposable
         try
         {
             if (hasTurn) turn.Collect(wanted);
-            else turn.WaitFor(wanted, cancel);
+            else PoolThreads.Block(() => turn.WaitFor(wanted, cancel));
             return turn;
         }
         catch

@@ -12,17 +12,15 @@ using ProcessSettings = GossipCluster.Cli.Processes.NodeSettings;
 namespace GossipCluster.MultiNode.TestKit;
 
 /// <summary>A whole node in the process of the tests, with the program's arguments, checks, sockets and files.</summary>
-/// <remarks>Such nodes share their compiled code, which is most of what a short-lived process costs. They also share heap and metrics.</remarks>
+/// <remarks>Such nodes share their compiled code, which is most of what a process costs, but also their heap and metrics.</remarks>
 internal sealed class HostedRun : INodeRun
 {
-    // Tests block threads of the pool while they wait for permits or processes. The nodes must not wait until the pool has grown.
-    private const int PoolThreadsMin = 32;
-
     private static readonly TimeSpan EndPatience = TimeSpan.FromMinutes(1);
 
     private readonly CancellationTokenSource _stop = new();
 
-    static HostedRun() => ThreadPool.SetMinThreads(Math.Max(PoolThreadsMin, Environment.ProcessorCount), PoolThreadsMin);
+    // Tests and starting nodes block threads of the pool. The running nodes must not wait until the pool has grown.
+    static HostedRun() => PoolThreads.Add(3 * Environment.ProcessorCount);
 
     public HostedRun(ProcessSettings settings, string logFile)
     {

@@ -57,16 +57,12 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     public static ProcessCluster Start(int nodes, ClusterPlan plan, string? binary = null)
     {
         LongTests.RequireUnlessQuick();
-        var folder = Directory.CreateTempSubdirectory("gossip-test-").FullName;
-        var cluster = new ProcessCluster(folder, binary, plan, [.. Enumerable.Range(1, nodes).Select(number =>
-            new ClusterNode(binary, "n" + number.ToString(CultureInfo.InvariantCulture), folder, plan.Loopback, plan.Network?[number - 1]))]);
-        var seeds = cluster.Select(member => member.Remote).Take(plan.Seeds ?? nodes).ToArray();
-        foreach (var member in cluster) cluster.Prepare(member, seeds);
-
+        var cluster = Prepare(nodes, plan, binary);
         var turn = ClusterTurn.Take(cluster.Sum(PermitsOf));
         cluster._turns.Add(turn);
         cluster._usage = new ClusterUsage(turn.Waited);
-        foreach (var member in cluster) cluster.StartUnlessLater(member);
+        if (cluster.Any(node => !node.NeedsProcess)) WarmUp.Wait();
+        foreach (var node in cluster) cluster.StartUnlessLater(node);
         return cluster;
     }
 
@@ -108,6 +104,28 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
 
     /// <summary>Stops all nodes in order, at the same time.</summary>
     public Task StopAsync() => Task.WhenAll(_nodes.Where(node => node.IsRunning).Select(node => node.StopAsync()));
+
+    /// <summary>For <see cref="WarmUp"/>, which uses the turn of the test that waits for it.</summary>
+    internal static ProcessCluster StartCold(int nodes, ClusterPlan plan)
+    {
+        var cluster = Prepare(nodes, plan, binary: null);
+        foreach (var node in cluster) node.Start();
+        return cluster;
+    }
+
+    private static ProcessCluster Prepare(int nodes, ClusterPlan plan, string? binary)
+    {
+        var folder = Directory.CreateTempSubdirectory("gossip-test-").FullName;
+        var members = Enumerable.Range(0, nodes).Select(place => new ClusterNode(
+            binary, "n" + (place + 1).ToString(CultureInfo.InvariantCulture), folder, plan.Loopback, plan.Network?[place]));
+        var cluster = new ProcessCluster(folder, binary, plan, [.. members]);
+        var seeds = cluster.Select(member => member.Remote).Take(plan.Seeds ?? nodes).ToArray();
+        foreach (var member in cluster) cluster.Prepare(member, seeds);
+        return cluster;
+    }
+
+    private static string HeadingOf(ClusterNode node) =>
+        $"--- {node.Name} {node.Url} ({(node.IsRunning ? "running" : "ended")}), log {node.LogPath}";
 
     private static int PermitsOf(ClusterNode node) => node.NeedsProcess ? ClusterTurn.ForProcess : ClusterTurn.ForHostedNode;
 
@@ -162,9 +180,8 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     }
 
     /// <summary>The end of every node's log, for a failed test.</summary>
-    public string Logs(int linesEach = 60) => string.Join(
-        '\n',
-        _nodes.Select(node => $"--- {node.Name} {node.Url} ({(node.IsRunning ? "running" : "ended")}), log {node.LogPath}\n{string.Join('\n', node.LogTail(linesEach))}"));
+    public string Logs(int linesEach = 60) =>
+        string.Join('\n', _nodes.SelectMany(node => node.LogTail(linesEach).Prepend(HeadingOf(node))));
 
     /// <inheritdoc/>
     public IEnumerator<ClusterNode> GetEnumerator() => _nodes.AsEnumerable().GetEnumerator();
@@ -185,14 +202,11 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     {
         Client.Dispose();
         Links.Dispose();
-        try
-        {
-            await Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
-        }
-        finally
-        {
-            EndTurns();
-        }
+
+        // Processes end at once. The other nodes mostly wait while they stop, so the next test need not wait for them.
+        var ending = Task.WhenAll(_nodes.Select(node => node.DisposeAsync().AsTask()));
+        EndTurns();
+        await ending;
 
         var runs = _nodes.SelectMany(node => node.Runs).ToArray();
         var processes = runs.OfType<ProcessRun>().ToArray();

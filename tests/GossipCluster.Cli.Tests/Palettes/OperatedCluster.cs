@@ -26,7 +26,7 @@ public sealed class OperatedCluster : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         _http.Dispose();
-        await Nodes.DisposeAsync();
+        if (Nodes is not null) await Nodes.DisposeAsync();
     }
 
     /// <summary>Waits until every node reports that Akka.Cluster has all three nodes, up and reachable.</summary>

@@ -340,9 +340,10 @@ public sealed class FileTransferTests(FileTransferTests.OneNode shared) : IClass
     {
         public ProcessCluster Cluster { get; private set; } = null!;
 
-        public async ValueTask InitializeAsync() => Cluster = await ProcessCluster.StartSharedAsync(1, Plan with { Redis = true });
+        public async ValueTask InitializeAsync() =>
+            Cluster = await ProcessCluster.StartSharedAsync(1, Plan with { Redis = true });
 
-        public ValueTask DisposeAsync() => Cluster.DisposeAsync();
+        public ValueTask DisposeAsync() => Cluster?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
     private sealed class Faulty(Func<bool> fails, string? answer) : DelegatingHandler(new SocketsHttpHandler())

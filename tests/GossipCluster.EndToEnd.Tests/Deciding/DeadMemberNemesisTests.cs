@@ -22,7 +22,12 @@ public sealed class DeadMemberNemesisTests(ITestOutputHelper output) : ClusterTe
     public async Task Every_key_decides_and_sells_after_each_step_and_no_lock_has_two_holders()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(5, new ClusterPlan { Processes = ClusterPlan.EveryNode, Redis = true, Extra = ["--partitions", "8"] });
+        var cluster = await StartCompleteAsync(5, new ClusterPlan
+        {
+            Processes = ClusterPlan.EveryNode,
+            Redis = true,
+            Extra = ["--partitions", "8"],
+        });
         _serving = [.. cluster];
         await ServeAllKeysAsync();
         _serving = [.. cluster.Take(4)];

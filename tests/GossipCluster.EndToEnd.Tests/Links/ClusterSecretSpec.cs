@@ -36,7 +36,9 @@ public sealed class ClusterSecretSpec : ClusterTest
         Assert.Equal(["n1", "n2"], (await n1.Client.MembersAsync(Cancel)).Select(member => member.Name).Order(StringComparer.Ordinal));
     }
 
-    [Fact(DisplayName = "The secret is replaced under load, and no request fails if clients retry once on another node")]
+    [Fact(
+        DisplayName = "The secret is replaced under load, and no request fails if clients retry once on another node",
+        DisableParallelization = true)]
     public async Task Replacement()
     {
         TakesLong();

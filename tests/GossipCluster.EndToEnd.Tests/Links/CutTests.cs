@@ -9,7 +9,8 @@ public sealed class CutTests : ClusterTest
     private static readonly ClusterPlan Plan = new() { LinkFaults = true };
 
     [Fact(
-        DisplayName = "After a network split with writes to every type on both sides, all replicas are equal within seconds, no data is lost, and no node restarts",
+        DisplayName = "After a network split with writes to every type on both sides, all replicas are equal within seconds, no data "
+            + "is lost, and no node restarts",
         DisableParallelization = true)]
     public async Task A_network_split_heals()
     {

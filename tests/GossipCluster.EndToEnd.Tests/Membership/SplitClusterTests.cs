@@ -28,7 +28,8 @@ public sealed class SplitClusterTests : ClusterTest
     };
 
     [Fact(
-        DisplayName = "The first seed and another node restart during a split: data converges at once after it, then the smaller cluster joins the larger one without a restart of its process",
+        DisplayName = "The first seed and another node restart during a split: data converges at once after it, then the smaller "
+            + "cluster joins the larger one without a restart of its process",
         DisableParallelization = true)]
     public Task Two_of_three_restart() => RestartInsideACutAsync(nodes: 3, restarted: 2, moving: [2]);
 

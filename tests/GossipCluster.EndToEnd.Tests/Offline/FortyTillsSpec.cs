@@ -24,7 +24,12 @@ public sealed class FortyTillsSpec : ClusterTest
     public async Task Each_sale_counts_once_and_all_copies_are_equal_after_tills_network_and_nodes_were_killed()
     {
         TakesLong(inEveryFifth: true);
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, LinkFaults = true, Extra = ["--partitions", "8"] });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan
+        {
+            Processes = ClusterPlan.EveryNode,
+            LinkFaults = true,
+            Extra = ["--partitions", "8"],
+        });
         await using var headquarters = await Headquarters.StartAsync(cluster, Cancel);
         await OpenTillsAsync(headquarters.Uplink);
 

@@ -22,7 +22,8 @@ public sealed class FailoverSpec : ClusterTest
     public async Task If_a_node_is_killed_only_its_current_requests_may_fail()
     {
         TakesLong();
-        await FailEachAsync(await StartCompleteAsync(3, Plan), TimeSpan.FromSeconds(5), node => node.KillAsync(), node => node.RestartAsync());
+        var cluster = await StartCompleteAsync(3, Plan);
+        await FailEachAsync(cluster, TimeSpan.FromSeconds(5), node => node.KillAsync(), node => node.RestartAsync());
     }
 
     [Fact(DisableParallelization = true)]

@@ -6,8 +6,10 @@ namespace GossipCluster.EndToEnd.Tests.Specs;
 /// <summary>How a cluster forms, and which nodes can join it.</summary>
 public sealed class FormationSpec : MultiNodeSpec
 {
+    private static readonly ClusterPlan FromOneSeed = new() { Processes = ClusterPlan.EveryNode, Seeds = 1 };
+
     [Fact(DisplayName = "A cluster forms from one seed, and all its nodes can restart at once")]
-    public Task Forms_from_one_seed() => PlayAsync(MultiNodeConfig.Of(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, Seeds = 1 }), async play =>
+    public Task Forms_from_one_seed() => PlayAsync(MultiNodeConfig.Of(3, FromOneSeed), async play =>
     {
         TakesLong();
         await play.Client.Sets.AddAsync("specs", "roles", play.Role.Name, cancel: Cancel);

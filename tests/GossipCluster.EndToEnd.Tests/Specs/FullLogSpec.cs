@@ -23,7 +23,11 @@ public sealed class FullLogSpec : MultiNodeSpec
     {
         TakesLong();
         var bound = new BoundedLog("n3", pages: 256);
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, EnvironmentOf = bound.EnvironmentOf });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan
+        {
+            Processes = ClusterPlan.EveryNode,
+            EnvironmentOf = bound.EnvironmentOf,
+        });
         var (one, two, full) = (cluster[0], cluster[1], cluster[2]);
         var written = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
         await FillAsync(cluster, async () => (await full.Client.ReadinessAsync(Cancel)).Sentence.Contains("it cannot write to its disk", StringComparison.Ordinal), written);

@@ -23,7 +23,8 @@ public sealed class NetworkSplitSpec : SplitSpec
     }
 
     [Fact(
-        DisplayName = "If a host is disconnected for ten seconds under load, clients of the other hosts lose nothing, and it catches up soon after",
+        DisplayName = "If a host is disconnected for ten seconds under load, clients of the other hosts lose nothing, and it catches "
+            + "up soon after",
         DisableParallelization = true)]
     public async Task A_pulled_cable()
     {

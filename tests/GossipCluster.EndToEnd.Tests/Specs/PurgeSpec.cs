@@ -16,7 +16,12 @@ public sealed class PurgeSpec : ClusterTest
     public async Task It_names_a_dead_node_and_after_its_return_no_file_has_deleted_data()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, Redis = true, Extra = ["--partitions", "8"] });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan
+        {
+            Processes = ClusterPlan.EveryNode,
+            Redis = true,
+            Extra = ["--partitions", "8"],
+        });
         await cluster[0].ChangeAsync(HttpMethod.Put, $"{People}/secret?w=3", Address);
         await cluster[0].ChangeAsync(HttpMethod.Put, $"{People}/ann?w=3", Address);
         await cluster[0].ChangeAsync(HttpMethod.Put, $"{People}/bob?w=3", """{"tags":["secret","new"]}""");

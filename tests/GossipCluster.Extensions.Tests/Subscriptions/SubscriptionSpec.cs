@@ -12,7 +12,12 @@ public sealed class SubscriptionSpec : ClusterTest
     public async Task A_running_worker_gets_the_changes_of_a_split_and_those_after_all_nodes_were_killed()
     {
         TakesLong();
-        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ClusterPlan.EveryNode, LinkFaults = true, Extra = ["--partitions", "4"] });
+        var cluster = await StartCompleteAsync(3, new ClusterPlan
+        {
+            Processes = ClusterPlan.EveryNode,
+            LinkFaults = true,
+            Extra = ["--partitions", "4"],
+        });
         var mirror = new Mirror();
         foreach (var bucket in "abc")
             await cluster[1].Client.Documents.PutAsync($"{bucket}", "k", new Note("1"), new() { PW = Quorum.All }, Cancel);

@@ -36,7 +36,12 @@ public sealed class GrafanaSpec : ClusterTest
     public async Task Each_query_has_data_and_the_labels_of_its_legend_on_a_real_Prometheus()
     {
         Prometheus.Require();
-        var plan = new ClusterPlan { Processes = ClusterPlan.EveryNode, Extra = ["--partitions", "4"], ExtraOf = name => ["--region", $"of-{name}"] };
+        var plan = new ClusterPlan
+        {
+            Processes = ClusterPlan.EveryNode,
+            Extra = ["--partitions", "4"],
+            ExtraOf = name => ["--region", $"of-{name}"],
+        };
         var cluster = await StartCompleteAsync(2, plan);
         await using var prometheus = new Prometheus(cluster.Select(node => node.Url));
 

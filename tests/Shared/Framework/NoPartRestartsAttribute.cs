@@ -8,7 +8,7 @@ using Xunit.v3;
 namespace GossipCluster.Tests;
 
 /// <summary>Fails a test during which a node in this process restarts a part. That includes the nodes inside applications.</summary>
-/// <remarks>All these nodes share one counter, so tests that overlap with one that has <see cref="PartsMayFailAttribute"/> are not checked.</remarks>
+/// <remarks>These nodes share one counter, so a test that overlaps with a <see cref="PartsMayFailAttribute"/> is not checked.</remarks>
 [AttributeUsage(AttributeTargets.Assembly)]
 internal sealed class NoPartRestartsAttribute : BeforeAfterTestAttribute
 {
