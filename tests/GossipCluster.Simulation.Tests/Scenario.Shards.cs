@@ -168,6 +168,8 @@ internal sealed partial class Scenario
     /// <summary>A node neither sends nor receives, but the others believe that it is reachable. The messages are lost.</summary>
     public HeldMessages Silence(SimNode node) => _world.Net.Hold(message => message.From == node.Name || message.To == node.Name);
 
+    public HeldMessages HoldIf(Predicate<SimMessage> which) => _world.Net.Hold(which);
+
     /// <summary>Changes the ring. Only the given nodes see it; all if none is given.</summary>
     public void Change(Func<Ring, Ring> change, params SimNode[] seenBy)
     {

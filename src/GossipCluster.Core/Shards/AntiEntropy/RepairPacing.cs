@@ -5,6 +5,7 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.AntiEntropy;
 
 /// <summary>Keeps a shard within its share of the <see cref="RepairBudget"/>, and within its memory: a replica waits for room.</summary>
+/// <remarks>All peers would answer a replica with the same parts. So while one of them sends a long sync, the others wait.</remarks>
 internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
 {
     /// <summary>How long a client waits for a pull.</summary>
@@ -13,6 +14,9 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
     private readonly TokenBucket _bucket = new(Math.Max(1, shard.Options.Repair.BytesPerSecondMax / shard.Count));
     private readonly Dictionary<(ReplicaAddress Replica, NodeName Peer), Flow> _flows = [];
     private readonly Queue<Flow> _waiting = new();
+
+    // For each replica, the flow that has announced further parts.
+    private readonly Dictionary<ReplicaAddress, Flow> _sources = [];
 
     // The transfer that may go on while memory is short.
     private Flow? _onlyTransfer;
@@ -36,6 +40,9 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
     /// <summary>How often the rate was lowered because clients had to wait, since the start.</summary>
     public long Slowdowns { get; private set; }
 
+    /// <summary>How long the source of a long sync may be silent before the other peers are asked.</summary>
+    private TimeSpan SourcePatience => shard.Options.Repair.SyncPatience / 5;
+
     /// <summary>A client was answered after this time.</summary>
     public void NoteAnswer(TimeSpan latency)
     {
@@ -56,6 +63,7 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
     {
         if (!_flows.TryGetValue((hosted.Address, node), out var flow)) return;
         Refund(flow);
+        EndSource(flow);
         if (!flow.Waits) _flows.Remove((hosted.Address, node));
     }
 
@@ -81,7 +89,7 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
         flow.WantsChunk = isTransfer || (flow.Waits && flow.WantsChunk);
         if (flow.Waits) return false;
 
-        flow.Waits = !_bucket.HasRoom(shard.Now) || !HasMemoryFor(flow);
+        flow.Waits = !_bucket.HasRoom(shard.Now) || !IsTurnOf(flow);
         if (flow.Waits) _waiting.Enqueue(flow);
         else Reserve(flow);
         return !flow.Waits;
@@ -89,9 +97,9 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
 
     public override void AddRoutes(Routes routes)
     {
-        routes.On<PeerMessage.SyncPart>((at, _) => Received(at));
-        routes.On<PeerMessage.TransferPart>((at, _) => Received(at));
-        routes.On<PeerMessage.TransferNeeded>((at, _) => Received(at));
+        routes.On<PeerMessage.SyncPart>((at, part) => Received(at, continuesSync: !part.IsComplete));
+        routes.On<PeerMessage.TransferPart>((at, _) => Received(at, continuesSync: false));
+        routes.On<PeerMessage.TransferNeeded>((at, _) => Received(at, continuesSync: false));
         routes.On<RepairOrder.SetRate>((_, order) =>
         {
             _bucket.BytesPerSecond = order.BytesPerSecond;
@@ -104,7 +112,7 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
         for (var left = _waiting.Count; left > 0 && _bucket.HasRoom(shard.Now); left--)
         {
             var flow = _waiting.Dequeue();
-            if (HasMemoryFor(flow)) Release(flow);
+            if (IsTurnOf(flow)) Release(flow);
             else _waiting.Enqueue(flow);
         }
 
@@ -125,10 +133,28 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
         _latency = TimeSpan.Zero;
     }
 
+    private bool IsTurnOf(Flow flow) => flow.WantsChunk ? HasMemoryFor(flow) : !HasOtherSource(flow);
+
+    /// <summary>Another region sends slowly, and has other changes. So it neither waits nor makes others wait.</summary>
+    private bool HasOtherSource(Flow flow) =>
+        flow.IsLocal && _sources.TryGetValue(flow.Hosted.Address, out var source) && source.Peer != flow.Peer
+        && (source.Waits || shard.Now - source.HeardAt < SourcePatience);
+
+    /// <summary>A pull is faster than any other flow, so it takes over.</summary>
+    private void OfferAsSource(Flow flow)
+    {
+        if (flow.IsLocal && (IsAwaited(flow) || !HasOtherSource(flow))) _sources[flow.Hosted.Address] = flow;
+    }
+
+    private void EndSource(Flow flow)
+    {
+        if (_sources.GetValueOrDefault(flow.Hosted.Address)?.Peer == flow.Peer) _sources.Remove(flow.Hosted.Address);
+    }
+
     /// <summary>Transfers take memory until they end. If many shared what is left, none might reach its end.</summary>
     private bool HasMemoryFor(Flow flow)
     {
-        if (!shard.Memory.IsShort || !flow.WantsChunk) return true;
+        if (!shard.Memory.IsShort) return true;
         if (shard.Memory.IsFull) return false;
 
         if (_onlyTransfer is not var (hosted, peer) || !(hosted.Protocol.Transfers.AcceptsFrom(peer) || hosted.Replica.Pending.IsRewriting))
@@ -153,7 +179,7 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
     }
 
     /// <summary>Counts the bytes that arrived, in place of those that were reserved for them.</summary>
-    private void Received(Arrival at)
+    private void Received(Arrival at, bool continuesSync)
     {
         ReceivedBytes += at.Bytes;
         var flow = _flows.GetValueOrDefault((at.Replica, at.From));
@@ -162,6 +188,8 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
             flow.HeardAt = shard.Now;
             flow.ExpectsSmallAnswer = false;
             Refund(flow);
+            if (continuesSync) OfferAsSource(flow);
+            else EndSource(flow);
         }
 
         // A pull can bring what the rate permits in minutes. All other repairs would stop until that debt is paid.
@@ -196,6 +224,8 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
     /// <summary>What one replica receives from one peer, until that peer falls silent.</summary>
     private sealed record Flow(HostedReplica Hosted, NodeName Peer)
     {
+        public bool IsLocal => Hosted.Protocol.Role.IsLocal(Peer);
+
         /// <summary>When the peer last sent a part, or was asked for the first one.</summary>
         public TimeSpan HeardAt { get; set; }
 

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Shards.AntiEntropy;
@@ -28,6 +30,39 @@ public sealed class RepairTests
         world.Settle();
 
         world.AssertFilled(200);
+    }
+
+    [Fact]
+    public void A_node_that_returns_receives_what_it_has_missed_about_once_although_three_nodes_have_it()
+    {
+        var (world, behind) = WithBacklog(elements: 200);
+        var before = behind.Shard.Count().RepairedBytes;
+
+        world.Heal();
+        world.Pass(2);
+
+        Assert.Equal(200, behind.ReplicaOf(0).KeyCount);
+        Assert.InRange(behind.Shard.Count().RepairedBytes - before, 200_000, 260_000);
+    }
+
+    [Fact]
+    public void If_the_source_of_a_long_sync_falls_silent_another_node_takes_over()
+    {
+        var (world, behind) = WithBacklog(elements: 200);
+        NodeName? source = null;
+        var lost = world.HoldIf(message =>
+        {
+            if (message.To != behind.Name || message.Content is not PeerMessage.SyncPart) return false;
+            if (source is not null) return message.From == source;
+            source = message.From;
+            return false;
+        });
+
+        world.Heal();
+        world.Pass(2);
+
+        Assert.NotEqual(0, lost.Count);
+        Assert.Equal(200, behind.ReplicaOf(0).KeyCount);
     }
 
     [Fact]
@@ -253,6 +288,15 @@ public sealed class RepairTests
         var world = new Scenario(nodes: 4, options: Options(repair));
         world.CutOff(world[1]);
         return (world, world[3]);
+    }
+
+    /// <summary>The second primary is cut off. The two others and a fallback have its missed writes, which make many parts.</summary>
+    private static (Scenario World, SimNode Behind) WithBacklog(int elements)
+    {
+        var world = new Scenario(nodes: 4, options: new ShardOptions { Replication = new() { PartBytesMax = 8 << 10 } });
+        world.CutOff(world[1]);
+        AddElements(world, elements);
+        return (world, world[1]);
     }
 
     private static Dictionary<string, PeerEntropy> PeersOf(Scenario world, SimNode node) =>
