@@ -15,7 +15,6 @@ namespace GossipCluster.Simulation.Tests;
 internal sealed partial class SimNode(Simulation world, NodeName name)
 {
     private static readonly TimeSpan FeedInterval = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly Dictionary<ulong, ClientOp> _writes = [];
     private readonly Dictionary<ulong, ClientRead> _reads = [];
@@ -33,6 +32,9 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
     public int Incarnation { get; private set; }
 
     public bool IsAlive { get; private set; }
+
+    /// <summary>The time between two ticks of a busy shard. It is long on a node that is slow itself.</summary>
+    public TimeSpan TickInterval { get; set; } = TimeSpan.FromMilliseconds(10);
 
     /// <summary>The index of the ring that the node sees.</summary>
     public int View { get; private set; }

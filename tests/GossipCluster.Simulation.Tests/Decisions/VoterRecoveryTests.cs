@@ -68,5 +68,81 @@ public sealed class VoterRecoveryTests
         Assert.All(s.World.Nodes, node => Assert.Equal(0, node.Shard.Parts.Divergence.Count().NonVoters));
     }
 
+    [Fact]
+    public void A_restarted_voter_fetches_what_it_has_missed_at_once_if_no_majority_forms_without_it()
+    {
+        var s = WithMissedDecision();
+        s.A.Start();
+        s.Wait(.3);
+        s.C.Crash("is killed");
+        s.Wait(.05);
+
+        var call = s.Run(s.B, "GET");
+
+        Assert.Equal("mine", call.Text);
+        Assert.InRange(call.End - call.Start, TimeSpan.Zero, TimeSpan.FromMilliseconds(300));
+    }
+
+    [Fact]
+    public void A_restarted_voter_asks_less_and_less_often_for_changes_that_are_on_their_way()
+    {
+        var s = WithMissedDecision();
+        var parts = s.World.Net.Hold(message => message.Content is PeerMessage.SyncPart && message.To == s.A.Name);
+        s.A.Start();
+        s.Wait(2.1);
+        var before = parts.Count;
+
+        for (var i = 0; i < 30; i++) s.Begin(s.A, "GET");
+
+        // In 3 s: at 0, 0.1, 0.3, 0.7, 1.5 and 2.3 s, from each of the two other voters.
+        Assert.InRange(parts.Count - before, 2, 12);
+        parts.Release();
+        s.Wait(.1);
+        Assert.True(Votes(s.A));
+    }
+
+    [Fact]
+    public void A_restarted_voter_that_is_slow_itself_does_not_take_the_others_for_away()
+    {
+        var s = WithMissedDecision();
+        var mailbox = s.World.Net.Hold(message => message.Content is VotersReply && message.To == s.A.Name);
+        s.A.TickInterval = TimeSpan.FromSeconds(1);
+
+        s.A.Start();
+        s.Wait(4);
+
+        Assert.NotEqual(0, mailbox.Count);
+        Assert.False(Votes(s.A));
+    }
+
+    [Theory]
+    [InlineData(10, 2.1)]
+    [InlineData(1000, 9)]
+    public void A_restarted_voter_does_not_wait_for_ever_for_a_silent_one(int tickMilliseconds, double seconds)
+    {
+        var s = WithMissedDecision();
+        s.World.Net.Hold(message => message.From == s.C.Name);
+        s.A.TickInterval = TimeSpan.FromMilliseconds(tickMilliseconds);
+
+        s.A.Start();
+        s.Wait(seconds);
+
+        Assert.True(Votes(s.A));
+    }
+
+    /// <summary>A is down and has missed a decision. Only a pull will bring it, as if repairs were at their slowest.</summary>
+    private static Story WithMissedDecision()
+    {
+        var s = new Story(change: plan => plan with { Nodes = 3 });
+        s.A.Crash("is killed");
+        s.Wait(.1);
+        s.Run(s.B, "SET mine");
+        s.Wait(5);
+        foreach (var node in s.World.Nodes) node.HasFullSyncQueue = true;
+        return s;
+    }
+
+    private static bool Votes(SimNode node) => node.Shard.Parts.Divergence.Count().NonVoters == 0;
+
     private static Configuration ConfigurationAt(SimNode node) => node.ReplicaOf(0).Voters.GroupOf(VoterGroup.Common).Configuration;
 }

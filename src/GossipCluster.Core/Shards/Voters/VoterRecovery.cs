@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Rounds;
 
@@ -13,7 +14,13 @@ internal sealed class VoterRecovery(VoterReplica replica)
 
     private static readonly TimeSpan PatienceOfLaterRound = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan PullInterval = TimeSpan.FromMilliseconds(100);
+    // A shard that has not ticked for longer is slow itself, and the answers may be in its mailbox. The rest is no time of waiting.
+    private static readonly TimeSpan StepMax = TimeSpan.FromMilliseconds(250);
+
+    // Each pull brings a part from each peer, also if the last ones are still in the mailbox. So the pause doubles. It stays below
+    // the time for which a pull ignores the repair budget.
+    private static readonly TimeSpan FirstPullPause = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PullPauseMax = 0.8 * RepairPacing.PullTimeout;
 
     private static readonly RoundTerms Terms = new()
     {
@@ -31,7 +38,9 @@ internal sealed class VoterRecovery(VoterReplica replica)
     private Round? _round;
     private ulong _call;
     private TimeSpan _patientUntil = replica.Shard.Now + Patience;
+    private TimeSpan _continuedAt = replica.Shard.Now;
     private TimeSpan _pullAt;
+    private TimeSpan _pullPause = FirstPullPause;
     private bool _isComplete;
 
     // The round holds only for these configurations, because others have other voters.
@@ -51,16 +60,21 @@ internal sealed class VoterRecovery(VoterReplica replica)
     /// <summary>A vote is wanted. Fetches the peers' changes if no sync has brought them.</summary>
     public void FetchChanges()
     {
-        var awaitsSync = replica.Hosted.Protocol.IsPrimary && _shard.Now < _patientUntil;
-        if (awaitsSync || _shard.Now < _pullAt || _round is not { IsWon: true } round) return;
+        if (_shard.Now < _pullAt || _round is not { IsWon: true } round) return;
 
-        _pullAt = _shard.Now + PullInterval;
+        // While all other voters are there, they decide without this one.
+        var awaitsSync = replica.Hosted.Protocol.IsPrimary && _shard.Now < _patientUntil && round.Answered.All(_shard.Reaches);
+        if (awaitsSync) return;
+
+        _pullAt = _shard.Now + _pullPause;
+        _pullPause = 2 * _pullPause < PullPauseMax ? 2 * _pullPause : PullPauseMax;
         foreach (var peer in round.Answered) replica.Hosted.Pull(peer);
     }
 
     public void Continue()
     {
         if (IsDone) return;
+        DiscountOwnDelay();
         if (!IsCurrent || _round is null || _round.IsOverdue || _reporters.Exists(HasOtherDisk)) Begin();
         if (_round is not { } round) return;
         Invariant.Require(_records.Count == round.Answered.Count(), "a recovery keeps the record of each voter that has answered");
@@ -83,6 +97,13 @@ internal sealed class VoterRecovery(VoterReplica replica)
         if (reply.State.Disk != 0) _reporters.Add(new Voter(from, reply.State.Disk));
     }
 
+    private void DiscountOwnDelay()
+    {
+        var delay = _shard.Now - _continuedAt - StepMax;
+        if (_round is not null && _continuedAt < _patientUntil && delay > TimeSpan.Zero) _patientUntil += delay;
+        _continuedAt = _shard.Now;
+    }
+
     /// <summary>Changes that the voter has reported from its former disk may never arrive.</summary>
     private bool HasOtherDisk(Voter reporter) => replica.DiskOf(reporter.Name) is { } disk and not 0 && disk != reporter.Disk;
 
@@ -95,6 +116,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
         _changeCount = replica.ChangeCount;
         _hasAdopted = false;
         _round = null;
+        _pullPause = FirstPullPause;
         _records.Clear();
         _reporters.Clear();
         var views = replica.Views.Where(view => view.HasPlace).ToList();
