@@ -74,7 +74,21 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
     public Task StartAsync(CancellationToken cancellationToken)
     {
         _ = Task.Run(BeginFirstAsync, CancellationToken.None);
+        _ = RehearseAsync();
         return Task.CompletedTask;
+    }
+
+    /// <summary>Runs beside the start of the ActorSystem, which takes longer. Nothing waits for it.</summary>
+    private async Task RehearseAsync()
+    {
+        try
+        {
+            await Rehearsal.RunOnceAsync();
+        }
+        catch (Exception error)
+        {
+            SayNotRehearsed(_log, error);
+        }
     }
 
     /// <summary>Starts the first ActorSystem. This cannot be cancelled: <see cref="StopAsync"/> stops an ActorSystem in order once it has started.</summary>
@@ -279,6 +293,11 @@ internal sealed partial class NodeRuntime : IHostedService, IAsyncDisposable
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "Akka.NET refuses a setting, and the process exits with code 1: {Reason}")]
     private static partial void SayWrongSetting(ILogger log, string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The warm-up failed, so the first requests may be slow. Please report this error with its stack trace")]
+    private static partial void SayNotRehearsed(ILogger log, Exception error);
 
     /// <summary>One ActorSystem and its host.</summary>
     internal sealed class Incarnation : IAsyncDisposable

@@ -22,7 +22,7 @@ namespace GossipCluster.Actors.Hosting;
 /// <summary>The root of a node's actors, <c>/user/gossip</c>. It starts the parts of the node in order, supervises them, and stops them in order.</summary>
 /// <remarks>
 /// <code>
-///   start: storage recovers --> links, metadata, membership, shards, anti-entropy --> ring known --> ready for requests
+///   start: storage recovers --> links, metadata, membership, shards, anti-entropy --> ring known --> shards prompt --> ready
 ///   stop:  no more requests --> shards drained, their data handed off --> storage closed
 /// </code>
 /// A part that fails restarts alone: links lose the messages on the way, shards recover from disk, metadata continues from the directory. Where a part stops, by itself or
@@ -55,6 +55,8 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private NodeReadiness _readiness;
     private ReplicaId? _identity;
     private IActorRef? _stopper;
+    private int _unprobed;
+    private long _probedAt;
     private int _undrained;
     private int _lacking;
     private int _kept;
@@ -78,6 +80,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         Receive<MetadataProtocol.WaitChanged>(_ => ShowWait());
         Receive<LinkProtocol.ReachabilityChanged>(SetReachability);
         Receive<ShardProtocol.Restarted>(restarted => Inform(_shards[restarted.Shard]));
+        Receive<ShardProtocol.Probe>(_ => Probed());
         Receive<Terminated>(ended => PartStopped(ended.ActorRef));
         Receive<StartStorage>(_ => Start());
         Receive<MembersWaitOver>(_ => EndMembersWait());
@@ -250,18 +253,42 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         _readiness.SetView(view);
         foreach (var shard in _shards) shard.Tell(new ViewChanged(view));
         if (view.Serves && !_readiness.IsReady) Timers.StartSingleTimer(MembersWaitOver.Instance, MembersWaitOver.Instance, _parts.Links.SilenceMax);
+        ProbeShards();
         Publish();
     }
 
     private void EndMembersWait()
     {
         _readiness.EndWait();
+        ProbeShards();
         Publish();
     }
 
     private void SetReachability(LinkProtocol.ReachabilityChanged changed)
     {
         _readiness.SetReachable(changed.Node, changed.IsReachable);
+        ProbeShards();
+        Publish();
+    }
+
+    /// <summary>A probe waits in a shard's mailbox like a request, so its time is what a client would wait.</summary>
+    private void ProbeShards()
+    {
+        if (!_readiness.AwaitsShards || _unprobed > 0) return;
+        _unprobed = _shards.Length;
+        _probedAt = TimeProvider.System.GetTimestamp();
+        foreach (var shard in _shards) shard.Tell(ShardProtocol.Probe.Instance);
+    }
+
+    private void Probed()
+    {
+        // The sender may be a shard from before a restart of all parts.
+        if (!_shards.Contains(Sender)) return;
+        _unprobed--;
+        if (_unprobed > 0) return;
+
+        _readiness.NoteProbe(TimeProvider.System.GetElapsedTime(_probedAt));
+        ProbeShards();
         Publish();
     }
 
@@ -324,6 +351,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     {
         _log.Error("The part {Part} stopped. All parts of the node restart in {Backoff}", part, StorageBackoff);
         (_shards, _identity, _isRestartingAll, _readiness) = ([], null, true, new NodeReadiness(_parts.Node));
+        _unprobed = 0;
 
         // First refuse new requests. Those in mailboxes become dead letters, and UndeliveredActor answers them.
         ShowProgress("The node is restarting its actors.");

@@ -9,11 +9,19 @@ namespace GossipCluster.Actors.Hosting;
 /// <remarks>
 /// A node that has just started reaches nobody yet, and would treat all others as unreachable. So it is ready only when it reaches all ring members, or has waited for as long as
 /// it takes to find a node unreachable. Otherwise its first "not found" would depend on one disk only.
+/// <para>Then it probes its shards until they answer promptly. Otherwise the first requests would wait behind the work of the start.</para>
 /// </remarks>
 internal sealed class NodeReadiness(LocalNode node)
 {
+    // A machine on which no probe is prompt is slow for good. A node on it is still better than none.
+    public const int ProbesMax = 5;
+
+    public static readonly TimeSpan PromptWithin = TimeSpan.FromMilliseconds(100);
+
     private readonly HashSet<NodeName> _reachable = [];
     private ImmutableDictionary<string, long> _lostAt = ImmutableDictionary<string, long>.Empty;
+    private bool _knowsMembers;
+    private int _probes;
 
     /// <summary>Null until the metadata actor has sent one.</summary>
     public ClusterView? View { get; private set; }
@@ -29,6 +37,16 @@ internal sealed class NodeReadiness(LocalNode node)
 
     /// <summary>True from the moment in which the node may accept requests. It stays true when peers become unreachable later.</summary>
     public bool IsReady { get; private set; }
+
+    /// <summary>True while only the shards keep the node from being ready.</summary>
+    public bool AwaitsShards => _knowsMembers && !IsReady;
+
+    /// <summary>All shards have answered a probe that was sent while the node <see cref="AwaitsShards"/>.</summary>
+    public void NoteProbe(TimeSpan took)
+    {
+        _probes++;
+        IsReady |= took <= PromptWithin || _probes >= ProbesMax;
+    }
 
     public void SetView(ClusterView view)
     {
@@ -54,7 +72,8 @@ internal sealed class NodeReadiness(LocalNode node)
     {
         var progress = Progress.Length > 0 ? Progress
             : View is not { Serves: true } ? waitingFor
-            : !IsReady ? "Waiting for the other nodes to become reachable." : string.Empty;
+            : !_knowsMembers ? "Waiting for the other nodes to become reachable."
+            : !IsReady ? "Finishing the work of the start." : string.Empty;
         return new NodeStatus(node.Name.Text, View is { IsRingKnown: true }, hasShards && IsReady, progress, View is null ? [] : [.. View.Ring.Members.Select(member => StatusOf(member.Name))])
         {
             HasLeft = View is { HasLeft: true },
@@ -65,7 +84,8 @@ internal sealed class NodeReadiness(LocalNode node)
     }
 
     private void Check(bool isWaitOver) =>
-        IsReady |= View is { Serves: true } view && (isWaitOver || view.Ring.Members.All(member => member.Name == node.Name || _reachable.Contains(member.Name)));
+        _knowsMembers |= View is { Serves: true } view
+            && (isWaitOver || view.Ring.Members.All(member => member.Name == node.Name || _reachable.Contains(member.Name)));
 
     private MemberStatus StatusOf(NodeName member)
     {

@@ -70,7 +70,8 @@ internal sealed class LinkDelivery(LinkState state)
 
     public void Report(LinkProtocol.ReachabilityChanged changed)
     {
-        var receivers = state.Subscribers.Values.SelectMany(subscribers => subscribers).Concat(state.Shards).Distinct();
+        // The shards are first, because a subscriber may let requests in that need the peer.
+        var receivers = state.Shards.Concat(state.Subscribers.Values.SelectMany(subscribers => subscribers)).Distinct();
         foreach (var receiver in receivers) receiver.Tell(changed);
     }
 

@@ -15,12 +15,15 @@ public sealed class NodeReadinessTests
     private readonly NodeReadiness _readiness = new(new LocalNode(N1, new ClusterIdentity("gossip", 64), Address.AllSystems, 1, "http://n1", "1.0.0"));
 
     [Fact]
-    public void A_node_is_ready_when_it_reaches_all_ring_members()
+    public void A_node_is_ready_when_it_reaches_all_ring_members_and_its_shards_are_prompt()
     {
         _readiness.SetView(ViewOf(N1, N2));
         Assert.Equal("Waiting for the other nodes to become reachable.", _readiness.Status(hasShards: true, string.Empty).RecoveryProgress);
 
         _readiness.SetReachable(N2, isReachable: true);
+        Assert.False(_readiness.Status(hasShards: true, string.Empty).IsReady);
+
+        _readiness.NoteProbe(NodeReadiness.PromptWithin);
         Assert.True(_readiness.Status(hasShards: true, string.Empty).IsReady);
 
         _readiness.SetReachable(N2, isReachable: false);
@@ -31,11 +34,30 @@ public sealed class NodeReadinessTests
     public void A_node_does_not_wait_for_ever_for_unreachable_members()
     {
         _readiness.EndWait();
-        Assert.False(_readiness.IsReady);
+        Assert.False(_readiness.AwaitsShards);
 
         _readiness.SetView(ViewOf(N1, N2));
         _readiness.EndWait();
+        Assert.True(_readiness.AwaitsShards);
+
+        _readiness.NoteProbe(TimeSpan.Zero);
         Assert.True(_readiness.IsReady);
+    }
+
+    [Fact]
+    public void A_node_waits_for_slow_shards_but_not_for_ever()
+    {
+        _readiness.SetView(ViewOf(N1));
+
+        for (var probe = 0; probe < NodeReadiness.ProbesMax; probe++)
+        {
+            Assert.False(_readiness.IsReady);
+            Assert.Equal("Finishing the work of the start.", _readiness.Status(hasShards: true, string.Empty).RecoveryProgress);
+            _readiness.NoteProbe(2 * NodeReadiness.PromptWithin);
+        }
+
+        Assert.True(_readiness.IsReady);
+        Assert.False(_readiness.AwaitsShards);
     }
 
     [Fact]
