@@ -18,6 +18,8 @@ public enum DocumentMutant
     ContextLimitsRemoves,
     IgnoresOwners,
     MarksAppendedElements,
+    ForgetsRemovedElements,
+    SweepsSharedEdits,
 
     // These change the requests of a ListWorkload.
     RewritesArray,
@@ -32,6 +34,10 @@ internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
     public override bool SupersedesOwners => mutant != DocumentMutant.IgnoresOwners && base.SupersedesOwners;
 
     public override bool DropsEmptiedTexts => mutant != DocumentMutant.MarksAppendedElements && base.DropsEmptiedTexts;
+
+    public override bool MarksRemovedElements => mutant != DocumentMutant.ForgetsRemovedElements && base.MarksRemovedElements;
+
+    public override bool KeepsSharedEdits => mutant != DocumentMutant.SweepsSharedEdits && base.KeepsSharedEdits;
 
     public override DotSet? LimitOfRemoves(DotSet? observed) =>
         mutant == DocumentMutant.ContextLimitsRemoves ? observed : base.LimitOfRemoves(observed);

@@ -56,16 +56,6 @@ internal sealed class ListWorkload(Random random, bool resets, DocumentMutant mu
         return write;
     }
 
-    /// <summary>True if the write that has added an element may have taken effect in two rival documents.</summary>
-    /// <remarks>A change of the element in one of them loses to the replacement or the delete of that document.</remarks>
-    public bool MayBeInTwoObjects(int id, Func<ListWrite, int> effectsOf)
-    {
-        var adding = Writes.FindLast(write => write.Verb is ListVerb.Append or ListVerb.Insert or ListVerb.Reset && write.Id <= id);
-        return adding is { Operation: EditDocument { Root: DocumentStep.Enter } }
-            && (_replacesWhole || adding.Verb == ListVerb.Reset)
-            && effectsOf(adding) > 1;
-    }
-
     private static string TextOf(int id) => $"{{'id':{id},'n':0,'s':['first','second'],'t':{{'of':{id}}}}}";
 
     private static string MatchOf(int id) => $"{{'id':{id}}}";

@@ -72,7 +72,6 @@ internal sealed class ElementRun : ISeededRun, IClients
         foreach (var write in workload.Writes)
         {
             if (!AttemptsOf(write).Any(op => op.IsAcknowledged)) continue;
-            if (workload.MayBeInTwoObjects(write.Id, EffectsOf)) continue;
 
             // Increments and appends expire with their own time.
             if (World.Expires(key) && write.Verb is ListVerb.Count or ListVerb.Tag) continue;
@@ -83,10 +82,6 @@ internal sealed class ElementRun : ISeededRun, IClients
     }
 
     private IEnumerable<ClientOp> AttemptsOf(ListWrite write) => World.Ops.Where(op => ReferenceEquals(op.Operation, write.Operation));
-
-    /// <summary>How often a write may have been applied. An attempt that did not learn its outcome has no known delta.</summary>
-    private int EffectsOf(ListWrite write) => AttemptsOf(write)
-        .Count(op => op.Delta is not null || op.Attempts.Exists(attempt => attempt is { MayBeApplied: true, IsCommitted: false }));
 
     private void Report(Promise promise, string? fault, Key key, JsonNode? document) =>
         World.Checks.That(promise, fault is null, $"{key}: {fault}: {document?.ToJsonString()}");

@@ -7,6 +7,9 @@ namespace GossipCluster.Core.Data.Documents;
 /// <summary>The elements that one write has added to an array. If it was repeated on another node, the first item counts.</summary>
 internal sealed class ArrayAppend(ulong firstId, ItemEdit first)
 {
+    public static Comparer<ItemEdit> ByPosition { get; } =
+        Comparer<ItemEdit>.Create((one, other) => PositionOf(one).SequenceCompareTo(PositionOf(other)));
+
     /// <summary>The id of its first element. The others have the following numbers.</summary>
     public ulong FirstId => firstId;
 

@@ -42,7 +42,7 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
         if (added.Count > 0 && BytesLeftBeside(finder.Elements) < text.Length)
             return DocumentErrors.ArrayFull(_cursor.Path, _writer.BytesMax);
 
-        _versions = _writer.BeginEditOfText(owners);
+        _versions = _writer.BeginEditOfText(array.Node, owners);
         var staying = _elements.Visible.Where(element => !IsRemoved(element)).Select(element => element.Append).ToHashSet();
         var dropped = DropEmptied(staying);
 
@@ -123,7 +123,7 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
     private async Sliced RemoveAt(TextPart part, bool isMarked, ArrayElement element)
     {
         using var place = _cursor.Enter(part.Field);
-        await texts.RemoveAll(isMarked, OwnersOf(element));
+        await texts.RemoveAll(array.Node?[part], isMarked, OwnersOf(element));
     }
 
     private async Sliced<OperationError?> WriteRanks(List<Arrangement.Row> placed, ulong firstId)
@@ -132,7 +132,8 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
         {
             var part = row.Element?.Part ?? new TextPart(unchecked(firstId + (uint)row.InsertIndex), IsHeld: true);
             using var place = _cursor.Enter(part.Rank.Field);
-            if (await texts.Replace(ElementRank.ToBytes(row.Rank), OwnersOf(row.Element)) is { } error) return error;
+            var rank = ElementRank.ToBytes(row.Rank);
+            if (await texts.Replace(array.Node?[part.Rank], rank, OwnersOf(row.Element)) is { } error) return error;
         }
 
         return null;

@@ -22,18 +22,43 @@ internal sealed class DocumentBuilder : ValueBuilder
     // An estimate that is seldom too low, so that the text is written without a copy.
     private int _byteCount = IntegerBytesMax;
 
+    // Only edits of texts can belong to another object than the one that they are in.
+    private bool _mustGatherEdits;
+
     public override bool HasValue => _top.Winner is { IsObject: true } or { IsWholeObject: true };
 
-    /// <summary>The member, unless it is an object with a marker.</summary>
-    public EditedText AsText => new(_top);
+    public bool MayHaveElements => _top.MayHaveElements;
+
+    /// <summary>The member, unless it is an object with a marker. All items must have been taken.</summary>
+    public EditedText AsText
+    {
+        get
+        {
+            if (_mustGatherEdits) GatherEdits(rivals: []);
+            return new(_top);
+        }
+    }
+
+    /// <summary>Takes the edits of its elements from the same member in rival objects. All items must have been taken.</summary>
+    public void GatherEdits(List<DocumentBuilder> rivals)
+    {
+        RepeatedElements.GatherEdits(_top, rivals.ConvertAll(rival => rival._top));
+        _mustGatherEdits = false;
+    }
 
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         var member = MemberAt(path, item, out var below);
+        var isInText = !member.Place.IsEmpty;
+        if (isInText && below[0] <= ItemPath.Value) AddOwners(member, item);
         switch (below[0])
         {
+            case ItemPath.Presence:
+                member.IsGone |= RemovedElements.IsMark(item.Path);
+                break;
             case ItemPath.Value:
                 var version = new DocumentItem(item.Payload);
+                if (version.Text is [(byte)'[' or (byte)'{', ..]) member.Texts = [.. member.Texts ?? [], version.Stamp];
                 if (version.IsGone) member.IsGone = true;
                 else member.Winner = MemberVersion.Of(item, version).Against(member.Winner);
                 _byteCount += version.Text.Length;
@@ -46,6 +71,8 @@ internal sealed class DocumentBuilder : ValueBuilder
             case ItemPath.Field:
                 member.Increments ??= new MemberSum();
                 member.Increments.CounterAt(below).Take(below[ItemPath.EndOfField(below, 0)..], item, table, notes);
+                var hasId = below[ItemPath.EndOfField(below, 0)] == ItemPath.Write;
+                if (isInText && hasId) member.Increments.Remember(item.PathMemory[^below.Length..], item);
                 break;
         }
     }
@@ -65,8 +92,9 @@ internal sealed class DocumentBuilder : ValueBuilder
     public async Sliced<ReadOnlyMemory<byte>> ToJson(Slicer slicer)
     {
         var json = new WireWriter(_byteCount);
+        var text = AsText;
         if (_top.IsObject) await WriteObject(json, _top.Members ?? [], slicer);
-        else if (AsText.Base is not null) AsText.Write(json, isInArray: false);
+        else if (text.Base is not null) text.Write(json, isInArray: false);
         return json.From(0);
     }
 
@@ -90,9 +118,19 @@ internal sealed class DocumentBuilder : ValueBuilder
         json.WriteByte((byte)'}');
     }
 
+    private static void AddOwners(MemberNode member, in ItemView item)
+    {
+        foreach (var owner in new DocumentItem(item.Payload).Owners)
+        {
+            member.Owners ??= [];
+            member.Owners.Add(owner.Stamp);
+        }
+    }
+
     private MemberNode MemberAt(ReadOnlySpan<byte> path, scoped in ItemView item, out ReadOnlySpan<byte> below)
     {
         var member = _top;
+        var isInText = false;
         below = path;
         while (below is [ItemPath.Field, (byte)DataType.Document, .. var rest])
         {
@@ -103,6 +141,9 @@ internal sealed class DocumentBuilder : ValueBuilder
             if (TextPart.Of(name) is { } part)
             {
                 member = member.GetOrAdd(part);
+                member.Place = item.PathMemory[..^below.Length];
+                isInText = true;
+                _mustGatherEdits = true;
                 continue;
             }
 
@@ -115,6 +156,7 @@ internal sealed class DocumentBuilder : ValueBuilder
             }
 
             member = member.Members[^1];
+            if (isInText) member.Place = item.PathMemory[..^below.Length];
         }
 
         return member;

@@ -25,21 +25,19 @@ internal sealed class DocumentExcerpts(IEnumerable<IndexedMember> members) : Exc
     {
         var found = new Found();
         var notes = KeyNotes.Of(tree, table, now);
-        foreach (var place in PlacesIn(tree, found)) await new Walk(tree, table, notes, place, found).Run(slicer, place);
+        foreach (var place in PlacesIn(tree)) await new Walk(tree, table, notes, place, found).Run(slicer, place);
 
         var json = found.Document.HasValue ? await found.Document.ToJson(slicer) : default;
         return new Excerpt(json, found.ValidUntil, found.HasIncrements);
     }
 
-    /// <summary>The versions of the document come first. They show whether there is a text that can have edits.</summary>
-    private IEnumerable<byte[]> PlacesIn(ItemTree tree, Found found)
+    /// <summary>Even a whole object that does not show can have edits of the elements that do.</summary>
+    private IEnumerable<byte[]> PlacesIn(ItemTree tree)
     {
         byte[] root = [tree.RootByte];
         yield return DocumentPath.VersionsAt(root);
 
         foreach (var place in PlacesBelow(tree, root, _top)) yield return place;
-        if (found.Document.AsText.Base is not { IsWholeObject: true }) yield break;
-
         foreach (var part in DocumentPath.EditedParts(tree, root))
         {
             foreach (var member in _top) yield return [.. part, .. member.Field];
@@ -65,6 +63,8 @@ internal sealed class DocumentExcerpts(IEnumerable<IndexedMember> members) : Exc
     /// <summary>True if the member can be nothing but an object whose members have their own items.</summary>
     private static bool IsOnlyObject(ItemTree tree, byte[] place)
     {
+        if (DocumentPath.EditedParts(tree, place).Any()) return false;
+
         foreach (ref readonly var item in tree.Below(place))
         {
             var node = item.Path[place.Length];

@@ -42,23 +42,35 @@ internal static class DocumentMember
         return depth;
     }
 
-    /// <summary>Collects the items at and below the cursor.</summary>
+    /// <summary>Collects the items at and below the cursor, and the edits that its elements have in rival objects.</summary>
     public static async Sliced<DocumentBuilder> Read(KeyCursor cursor, Slicer slicer)
     {
-        var member = new DocumentBuilder();
-        await new MemberWalk(cursor, member).Run(slicer, cursor.Path.ToArray());
+        var member = await ReadAt(cursor.Path.ToArray(), cursor, slicer);
+        if (!member.MayHaveElements) return member;
+
+        List<DocumentBuilder> rivals = [];
+        foreach (var place in RivalPlaces.Of(cursor.Tree, cursor.Path)) rivals.Add(await ReadAt(place, cursor, slicer));
+        if (rivals.Count > 0) member.GatherEdits(rivals);
         return member;
     }
 
-    private sealed class MemberWalk(KeyCursor cursor, DocumentBuilder member) : KeyWalk(cursor.Tree, cursor.Table, cursor.Notes)
+    private static async Sliced<DocumentBuilder> ReadAt(byte[] place, KeyCursor cursor, Slicer slicer)
     {
-        protected override bool EndsAt(ReadOnlySpan<byte> path) => !path.StartsWith(cursor.Path) || !ItemPath.IsOfValue(path);
+        var member = new DocumentBuilder();
+        await new MemberWalk(cursor, place, member).Run(slicer, place);
+        return member;
+    }
+
+    private sealed class MemberWalk(KeyCursor cursor, byte[] place, DocumentBuilder member)
+        : KeyWalk(cursor.Tree, cursor.Table, cursor.Notes)
+    {
+        protected override bool EndsAt(ReadOnlySpan<byte> path) => !path.StartsWith(place) || !ItemPath.IsOfValue(path);
 
         protected override void Take(in ItemView item)
         {
-            if (!item.Payload.IsEmpty && !cursor.IsRemoved(item)) member.Take(item.Path[cursor.Path.Length..], item, Table, Notes);
+            if (!item.Payload.IsEmpty && !cursor.IsRemoved(item)) member.Take(item.Path[place.Length..], item, Table, Notes);
         }
 
-        protected override bool TryTake(IdRun run) => member.TryTake(run.First.Path[cursor.Path.Length..], run);
+        protected override bool TryTake(IdRun run) => member.TryTake(run.First.Path[place.Length..], run);
     }
 }

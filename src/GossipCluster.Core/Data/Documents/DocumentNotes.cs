@@ -29,6 +29,8 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
         Expiry,
     }
 
+    private RivalNotes InRivals => field ??= new RivalNotes(tree, root, notes);
+
     public static byte[] SupersededPath(ReadOnlySpan<byte> place, ReadOnlySpan<byte> id) =>
         [place[0], ItemPath.Removed, ItemPath.Write, .. id, .. place[1..]];
 
@@ -49,12 +51,14 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
             ? WriteId.NumberOf(id)
             : 0;
 
-    public override bool Govern(ReadOnlySpan<byte> path) => DocumentPath.IsVersion(path) || DocumentPath.IsAppend(path);
+    public override bool Govern(ReadOnlySpan<byte> path) =>
+        DocumentPath.IsVersion(path) || DocumentPath.IsAppend(path) || DocumentPath.IsIncrementInText(path);
 
     /// <summary>True if another attempt of the same write was superseded, and no object needs this version.</summary>
     public override bool IsRemoved(in ItemView item)
     {
         if (DocumentPath.IsAppend(item.Path)) return IsAppendRemoved(item);
+        if (DocumentPath.IsIncrementInText(item.Path)) return IsIncrementRemoved(item);
         if (!IsSuperseded(item)) return false;
         if (IsMemberRemoved(item)) return true;
 
@@ -77,7 +81,7 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
     public override bool KeepAlive(in ItemView item)
     {
         var parent = DocumentPath.ParentOf(item.Path);
-        if (parent.IsEmpty || !DocumentPath.IsVersion(item.Path)) return false;
+        if (parent.IsEmpty || !(DocumentPath.IsVersion(item.Path) || RemovedElements.IsMark(item.Path))) return false;
         if (DocumentPath.HolderOf(item.Path) is { IsEmpty: false } holder) return LiveTextsAt(holder).Own(new DocumentItem(item.Payload));
         foreach (ref readonly var marker in tree.At(DocumentPath.VersionsAt(parent)))
         {
@@ -110,13 +114,24 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
     {
         var place = holder.ToArray();
         _liveTexts ??= new(ElementList.ByContent);
-        if (!_liveTexts.ContainsKey(place)) _liveTexts[place] = new LiveTexts(tree, notes, place);
-        return _liveTexts[place];
+        if (_liveTexts.TryGetValue(place, out var texts)) return texts;
+
+        texts = new LiveTexts();
+        foreach (var each in RivalPlaces.Of(tree, place).Prepend(place)) texts.Add(tree, notes, each);
+        _liveTexts[place] = texts;
+        return texts;
     }
 
     private bool IsAppendRemoved(in ItemView append) =>
         notes.HasId(append.Path, new DocumentItem(append.Payload).Id)
-        || IsSupersededAlone(append, append.Path[..^DocumentPath.PositionBytes]);
+        || IsSupersededAlone(append, append.Path[..^DocumentPath.PositionBytes])
+        || InRivals.NameAppend(append);
+
+    private bool IsIncrementRemoved(in ItemView increment)
+    {
+        var id = increment.Path[^WriteId.ByteCount..];
+        return notes.HasId(increment.Path, id) || InRivals.Name(increment, id);
+    }
 
     private bool IsSuperseded(in ItemView version) =>
         IsSupersededWith(version, version.Path[..^1]) || IsSupersededAlone(version, version.Path);

@@ -31,6 +31,11 @@ internal static class DocumentPath
 
     public static bool IsAppend(ReadOnlySpan<byte> path) => IsInDocument(path) && path[PlaceOf(path).Length] == ItemPath.Element;
 
+    /// <summary>True for an increment with an id, of a member in an array or a whole object.</summary>
+    public static bool IsIncrementInText(ReadOnlySpan<byte> path) =>
+        IsInDocument(path) && path[PlaceOf(path).Length..] is [ItemPath.Field, ..] counter
+        && counter[ItemPath.EndOfField(counter, 0)] == ItemPath.Write && !HolderOf(path).IsEmpty;
+
     /// <summary>True for a version and for an owner item.</summary>
     public static bool MayHaveOwners(ReadOnlySpan<byte> path) => IsInDocument(path) && path[PlaceOf(path).Length] <= ItemPath.Value;
 

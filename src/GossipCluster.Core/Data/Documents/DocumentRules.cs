@@ -18,6 +18,12 @@ internal class DocumentRules
     /// <summary>An append or a text is superseded with its last element, so that removed elements do not pile up.</summary>
     public virtual bool DropsEmptiedTexts => true;
 
+    /// <summary>An edited element that is removed with its array stays removed in the other attempts of its write.</summary>
+    public virtual bool MarksRemovedElements => true;
+
+    /// <summary>The edits of an element outlast their object while another attempt of its write has, or may add, that element.</summary>
+    public virtual bool KeepsSharedEdits => true;
+
     /// <summary>The rules that a replica follows.</summary>
     public static DocumentRules In(FeatureList<object> features) => features.Find<DocumentRules>() ?? Default;
 

@@ -34,6 +34,21 @@ internal readonly struct DocumentWriter(OperationStager stager, EditDocument? ed
         return null;
     }
 
+    /// <summary>Supersedes what the member at the cursor has absorbed from rival objects.</summary>
+    public async Sliced ClearShared(MemberNode? member)
+    {
+        if (member?.SharedPlaces is not { } places) return;
+
+        var own = Cursor.Path.ToArray();
+        foreach (var place in places)
+        {
+            Cursor.MoveTo(place.Span);
+            if (await stager.Removes.Remove(isBelow: true)) Superseded.NoteRemoval();
+        }
+
+        Cursor.MoveTo(own);
+    }
+
     /// <summary>The size of other texts is checked before the edit runs. That of an object matters only if it becomes one text.</summary>
     public OperationError? RefuseLarge(ReadOnlyMemory<byte> text) =>
         text.Length > BytesMax && DocumentText.IsObject(text.Span) ? DocumentErrors.LargeText(text.Length, BytesMax) : null;
@@ -66,17 +81,11 @@ internal readonly struct DocumentWriter(OperationStager stager, EditDocument? ed
 
     /// <summary>Returns the owners for edits in the text at the cursor: all its versions.</summary>
     /// <remarks>A remove that has only the edit will supersede these. So it must find their owners too, in the owner item.</remarks>
-    public List<Creation> BeginEditOfText(IReadOnlyList<Creation> owners)
+    public List<Creation> BeginEditOfText(MemberNode? text, IReadOnlyList<Creation> owners)
     {
         List<Creation> versions = [];
-        foreach (ref readonly var item in Cursor.Tree.At(DocumentPath.VersionsAt(Cursor.Path)))
-        {
-            if (!CountsAsText(item)) continue;
-
-            var version = new DocumentItem(item.Payload);
-            versions.Add(version.CreationAt(new(Cursor.WriterOf(item), item.Counter)));
-            Superseded.Inherit(version);
-        }
+        AddTextsAt(Cursor.Path, versions);
+        foreach (var place in text?.SharedPlaces ?? []) AddTextsAt(place.Span, versions);
 
         AddOwnerItem(Superseded.OwnersOfSuccessor(owners));
         return versions;
@@ -136,6 +145,18 @@ internal readonly struct DocumentWriter(OperationStager stager, EditDocument? ed
         Span<byte> id = stackalloc byte[stager.Ids.Id is null ? 0 : WriteId.ByteCount];
         stager.Ids.Id?.CopyTo(id);
         return ArrayAppend.FirstIdOf(id, position, Now);
+    }
+
+    private void AddTextsAt(ReadOnlySpan<byte> place, List<Creation> versions)
+    {
+        foreach (ref readonly var item in Cursor.Tree.At(DocumentPath.VersionsAt(place)))
+        {
+            if (!CountsAsText(item)) continue;
+
+            var version = new DocumentItem(item.Payload);
+            versions.Add(version.CreationAt(new(Cursor.WriterOf(item), item.Counter)));
+            Superseded.Inherit(version);
+        }
     }
 
     private bool CountsAsText(in ItemView version) => !new DocumentItem(version.Payload).Text.IsEmpty && !Cursor.IsRemoved(version);

@@ -7,7 +7,8 @@ internal sealed class LiveTexts
 {
     private readonly HashSet<uint> _stamps = [];
 
-    public LiveTexts(ItemTree tree, KeyNotes notes, byte[] place)
+    /// <summary>Adds the texts at a place.</summary>
+    public void Add(ItemTree tree, KeyNotes notes, byte[] place)
     {
         foreach (ref readonly var item in tree.From(DocumentPath.VersionsAt(place)))
         {
@@ -20,7 +21,7 @@ internal sealed class LiveTexts
     }
 
     /// <summary>None of them expires before this time.</summary>
-    public long NextEnd { get; } = Lifespan.Never;
+    public long NextEnd { get; private set; } = Lifespan.Never;
 
     /// <summary>True if the edit names one of them, or came with the same write.</summary>
     public bool Own(in DocumentItem edit)

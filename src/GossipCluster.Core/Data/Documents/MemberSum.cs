@@ -1,4 +1,5 @@
 using System.Numerics;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 
@@ -12,6 +13,13 @@ internal sealed class MemberSum
 
     private readonly CounterBuilder _whole = new();
     private Dictionary<int, CounterBuilder>? _fractions;
+
+    // For the member of an element: the increments with ids by their path below the member, and what absorbed places add.
+    private Dictionary<ReadOnlyMemory<byte>, ItemView>? _withIds;
+    private Dictionary<CounterBuilder, Int128>? _absorbed;
+
+    /// <summary>The absorbed increments that do not count, because another attempt of their write does.</summary>
+    public IReadOnlyList<ItemView> Repeats { get; private set; } = [];
 
     /// <summary>Splits an amount into what it adds to each counter. The part for whole numbers comes last, with 0 places.</summary>
     public static IEnumerable<(int Places, long By)> Split(ExactNumber amount)
@@ -29,13 +37,33 @@ internal sealed class MemberSum
     }
 
     /// <summary>The counter of the field with which a path begins.</summary>
-    public CounterBuilder CounterAt(ReadOnlySpan<byte> path)
-    {
-        if (new WireReader(path[2..]).ReadPrefixed() is not [<= ExactNumber.PlacesMax and var places]) return _whole;
+    public CounterBuilder CounterAt(ReadOnlySpan<byte> path) =>
+        new WireReader(path[2..]).ReadPrefixed() is [<= ExactNumber.PlacesMax and var places] ? FractionOf(places) : _whole;
 
-        _fractions ??= [];
-        if (!_fractions.ContainsKey(places)) _fractions[places] = new CounterBuilder();
-        return _fractions[places];
+    /// <summary>Remembers an increment with an id, which a rival object may have too.</summary>
+    public void Remember(ReadOnlyMemory<byte> path, in ItemView increment)
+    {
+        _withIds ??= new(ElementList.ByContent);
+        _withIds.TryAdd(path, increment);
+    }
+
+    /// <summary>Adds the increments that the same member has got in a rival object. Those with the same id count once.</summary>
+    public void Absorb(MemberSum other)
+    {
+        Add(_whole, other.SumOf(other._whole));
+        foreach (var (places, counter) in other._fractions ?? []) Add(FractionOf(places), other.SumOf(counter));
+
+        List<ItemView> repeats = [.. Repeats, .. other.Repeats];
+        _withIds ??= new(ElementList.ByContent);
+        foreach (var (path, increment) in other._withIds ?? [])
+        {
+            if (_withIds.TryAdd(path, increment)) continue;
+
+            Add(CounterAt(path.Span), -(Int128)new WireReader(increment.Payload).ReadSigned());
+            repeats.Add(increment);
+        }
+
+        Repeats = repeats;
     }
 
     /// <summary>A stored number plus the increments; null if they do not count for this text.</summary>
@@ -49,5 +77,19 @@ internal sealed class MemberSum
         return sum;
     }
 
-    private static Int128 SumOf(CounterBuilder counter) => ((DataValue.Counter)counter.ToValue()).Sum;
+    private CounterBuilder FractionOf(int places)
+    {
+        _fractions ??= [];
+        if (!_fractions.ContainsKey(places)) _fractions[places] = new CounterBuilder();
+        return _fractions[places];
+    }
+
+    private void Add(CounterBuilder counter, Int128 amount)
+    {
+        _absorbed ??= [];
+        _absorbed[counter] = _absorbed.GetValueOrDefault(counter) + amount;
+    }
+
+    private Int128 SumOf(CounterBuilder counter) =>
+        ((DataValue.Counter)counter.ToValue()).Sum + (_absorbed?.GetValueOrDefault(counter) ?? 0);
 }

@@ -24,7 +24,8 @@ internal readonly struct NumberStaging(OperationStager stager)
             return DocumentErrors.TooLittle(Cursor.Path, result, least);
         if (!result.IsInRange) return DocumentErrors.Overflow(Cursor.Path);
 
-        if (sum is null && member.Node?.Increments is not null) await RemoveIgnored();
+        if (sum is null && member.Node?.Increments is not null) await RemoveIgnored(member.Node);
+        DeleteRepeats(member.Node?.Increments?.Repeats ?? []);
         if (!isInteger && amount.Places == 0 && await Add(DocumentPath.Fractions(0), by: 0) is { } refused) return refused;
 
         foreach (var (places, by) in MemberSum.Split(amount))
@@ -36,11 +37,27 @@ internal readonly struct NumberStaging(OperationStager stager)
     }
 
     /// <summary>Increments that have lost against a concurrent set of a fraction must not begin to count now.</summary>
-    private async Sliced RemoveIgnored()
+    private async Sliced RemoveIgnored(MemberNode member)
     {
-        using var counter = Cursor.Enter(DocumentPath.Increments);
-        await stager.Removes.Remove(isBelow: true);
+        var own = Cursor.Path.ToArray();
+        foreach (var place in (member.SharedPlaces ?? []).Append(own))
+        {
+            Cursor.MoveTo(place.Span);
+            using var counter = Cursor.Enter(DocumentPath.Increments);
+            await stager.Removes.Remove(isBelow: true);
+        }
+
         stager.Removes.HideFields();
+    }
+
+    /// <summary>This write may fold settled increments. Their ids would then no longer show that a rival object has them too.</summary>
+    private void DeleteRepeats(IReadOnlyList<ItemView> repeats)
+    {
+        foreach (var repeat in repeats)
+        {
+            if (!stager.Settled.IsSettled(repeat.Path[^WriteId.ByteCount..])) continue;
+            foreach (ref readonly var attempt in Cursor.Tree.At(repeat.Path)) stager.Writer.Delete(attempt);
+        }
     }
 
     private async Sliced<OperationError?> Add(FieldName field, long by)

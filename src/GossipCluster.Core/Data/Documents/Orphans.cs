@@ -49,6 +49,7 @@ internal sealed class Orphans : ISweeper
         var rules = DocumentRules.In(settled.Features);
         var parents = new Parents(tree, rules);
         var parts = new HeldParts(tree);
+        var shared = new SharedEdits(tree, settled);
         List<(int Slot, long Counter)> dots = [];
         var lacksMarker = false;
         var lacksText = false;
@@ -58,6 +59,10 @@ internal sealed class Orphans : ISweeper
             {
                 var hasObject = parents.Keep(item.PathMemory);
                 if (hasObject && parts.Keep(item.PathMemory)) continue;
+
+                var sharing = rules.KeepsSharedEdits ? shared.Of(item.PathMemory) : SharedEdits.Sharing.None;
+                lacksText |= sharing == SharedEdits.Sharing.Possible;
+                if (sharing != SharedEdits.Sharing.None) continue;
 
                 if (rules.MaySweep(settled.CompleteSince.Contains(table[item.Slot], item.Counter))) dots.Add((item.Slot, item.Counter));
                 else if (hasObject) lacksText = true;
@@ -95,7 +100,10 @@ internal sealed class Orphans : ISweeper
 
         var text = new DocumentItem(dropped.Content).Text;
         var hasParts = DocumentText.IsArray(text) || DocumentText.IsObject(text);
-        return hasParts && DocumentPath.EditedParts(tree, [.. DocumentPath.PlaceOf(path)]).Any();
+        if (!hasParts) return false;
+
+        byte[] place = [.. DocumentPath.PlaceOf(path)];
+        return RivalPlaces.Of(tree, place).Prepend(place).Any(holder => DocumentPath.EditedParts(tree, holder).Any());
     }
 
     /// <summary>Remembers its last answer, because the members of an object follow each other.</summary>

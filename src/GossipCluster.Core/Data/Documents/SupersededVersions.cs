@@ -14,6 +14,7 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
     private readonly List<Creation> _inherited = [];
     private readonly HashSet<Creation> _removed = [];
     private HashSet<UInt128>? _ids;
+    private RemovedElements? _elements;
     private UInt128 _lastNoted;
 
     /// <summary>The creations that the last remove knew only from their edits. The replica lacks a part of the past.</summary>
@@ -38,6 +39,9 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
         return false;
     }
 
+    /// <summary>The sweep deletes the mark of an element, once no attempt of its write can show it.</summary>
+    public bool Spares(in ItemView item) => RemovedElements.IsMark(item.Path);
+
     /// <summary>Takes a version or an owner item at or below the cursor.</summary>
     public bool TryTake(in ItemView item)
     {
@@ -57,6 +61,12 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
         {
             if (ownersStay) _inherited.Add(owner);
             else _removed.Add(owner);
+        }
+
+        if (!ownersStay && DocumentPath.HolderOf(item.Path) is { Length: > 1 } holder)
+        {
+            _elements ??= new RemovedElements(stager);
+            _elements.Take(item, holder);
         }
 
         return true;
@@ -96,6 +106,7 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
         Unseen.Clear();
         if (_removed.Count > 0 && DocumentRules.In(stager.Settled.Features).SupersedesOwners) SupersedeOwners(_removed);
         if (_ids is not null) NoteSuperseded(_ids);
+        if (DocumentRules.In(stager.Settled.Features).MarksRemovedElements) _elements?.Write();
         _removed.Clear();
         _ids = null;
     }

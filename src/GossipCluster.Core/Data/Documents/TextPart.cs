@@ -30,6 +30,9 @@ internal readonly record struct TextPart(ulong Id, bool IsHeld, bool IsRank = fa
         }
     }
 
+    /// <summary>The place of this part in the text at a place.</summary>
+    public byte[] Below(ReadOnlySpan<byte> place) => [.. place, ItemPath.Field, (byte)DataType.Document, NameBytes, .. Field.Bytes.Span];
+
     /// <summary>Null for the name of a member.</summary>
     public static TextPart? Of(ReadOnlySpan<byte> name) => name is [>= FirstMark and var mark, .. { Length: sizeof(ulong) } id]
         ? new TextPart(BinaryPrimitives.ReadUInt64BigEndian(id), (mark & HeldFlag) != 0, (mark & RankFlag) != 0)

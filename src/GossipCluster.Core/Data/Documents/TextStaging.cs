@@ -23,20 +23,20 @@ internal sealed class TextStaging(OperationStager stager)
             case null:
                 return null;
             case Remove:
-                if (found is not null) await RemoveAll(isMarked: !value.Original.IsEmpty, owners);
+                if (found is not null) await RemoveAll(value.Node, isMarked: !value.Original.IsEmpty, owners);
                 return null;
             case Set or SetObject:
-                return await Replace(DocumentText.Of(step), owners);
+                return await Replace(value.Node, DocumentText.Of(step), owners);
             case Default given when found is { } version && given.Replaces(version.Text):
-                return await CreateDefault(given, owners);
+                return await CreateDefault(given, value.Node, owners);
             case Default given when found is not null || given is (_, Set or SetObject or Remove) or (Set, Merge):
                 return await Change(given.Then, value, owners);
             case Default given:
-                return await CreateDefault(given, owners);
+                return await CreateDefault(given, value.Node, owners);
             case OnMembers inner when found is { IsWholeObject: true }:
                 return await ChangeMembers(inner.Members, value, owners);
             case Merge:
-                return await CreateDefault(new Default(EmptyObject, step), owners);
+                return await CreateDefault(new Default(EmptyObject, step), value.Node, owners);
             case Increment increment:
                 _writer.AddOwnerItem(owners);
                 return await new NumberStaging(stager).Increment(increment, value);
@@ -55,23 +55,26 @@ internal sealed class TextStaging(OperationStager stager)
     }
 
     /// <summary>Supersedes the items at and below the cursor. A part of a text that stays must be marked as gone.</summary>
-    public async Sliced RemoveAll(bool isMarked, IReadOnlyList<Creation> owners)
+    public async Sliced RemoveAll(MemberNode? node, bool isMarked, IReadOnlyList<Creation> owners)
     {
+        await _writer.ClearShared(node);
         var hadItems = await stager.Removes.Remove(isBelow: true);
         if (isMarked) _writer.AddGone(_writer.Superseded.OwnersOfSuccessor(owners));
         else if (hadItems) _writer.Superseded.NoteRemoval();
     }
 
-    public async Sliced<OperationError?> Replace(ReadOnlyMemory<byte> text, IReadOnlyList<Creation> owners)
+    public async Sliced<OperationError?> Replace(MemberNode? node, ReadOnlyMemory<byte> text, IReadOnlyList<Creation> owners)
     {
+        await _writer.ClearShared(node);
         if ((_writer.RefuseLarge(text) ?? await _writer.Clear(isSet: true)) is { } error) return error;
 
         _writer.AddVersion(text, isDefault: false, _writer.Superseded.OwnersOfSuccessor(owners));
         return null;
     }
 
-    private async Sliced<OperationError?> CreateDefault(Default given, IReadOnlyList<Creation> owners)
+    private async Sliced<OperationError?> CreateDefault(Default given, MemberNode? node, IReadOnlyList<Creation> owners)
     {
+        await _writer.ClearShared(node);
         var text = DocumentText.Of(given.Initial);
         if ((_writer.RefuseLarge(text) ?? await _writer.Clear(isSet: false)) is { } error) return error;
 
@@ -86,7 +89,7 @@ internal sealed class TextStaging(OperationStager stager)
         using var start = _cursor.Here;
         if (value.PartWithMembers is { } part)
         {
-            owners = _writer.BeginEditOfText(owners);
+            owners = _writer.BeginEditOfText(value.Node, owners);
             _ = _cursor.Enter(part.Field);
         }
 

@@ -8,6 +8,9 @@ internal interface IRemoveNotes
     /// <summary>True if an item must be superseded although a note already hides it.</summary>
     bool TakesHidden(in ItemView item);
 
+    /// <summary>True for an item that only records an earlier remove. It stays.</summary>
+    bool Spares(in ItemView item);
+
     /// <summary>Records an item that is being superseded. Returns false to leave it to the common notes.</summary>
     bool TryTake(in ItemView item);
 

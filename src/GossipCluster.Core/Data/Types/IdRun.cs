@@ -16,6 +16,7 @@ internal sealed record IdRun(ItemView First, byte[] End, IdSum Sum, long CountsU
         var node = ItemPath.LastNodeOf(first.Path, out var type);
         if (type != DataType.Counter || first.Path[node] != ItemPath.Write || first.Payload.IsEmpty) return null;
         if (MayBeFolded(first, first.Path[..node], tree) || (notes is not null && MayBeRemoved(first, tree))) return null;
+        if (TypeDefinition.Of(tree.Type).MayShareIncrements(tree, first.Path)) return null;
 
         byte[] end = [.. first.Path[..node], ItemPath.Write + 1];
         var tally = IdTally.Of(tree, first.Path, end, table);

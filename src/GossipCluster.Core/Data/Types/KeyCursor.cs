@@ -121,6 +121,13 @@ internal sealed class KeyCursor(ReplicaTable table)
         return place;
     }
 
+    /// <summary>Goes to any place of the key. The caller must move back before it disposes a <see cref="Place"/>.</summary>
+    public void MoveTo(ReadOnlySpan<byte> path)
+    {
+        _path.Truncate(0);
+        _path.Append(path);
+    }
+
     public ReplicaId WriterOf(in ItemView item) => table[item.Slot];
 
     /// <summary>True if a live item does not count: a client removed it before it arrived here, or it has expired.</summary>

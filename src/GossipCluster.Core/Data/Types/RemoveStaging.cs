@@ -77,6 +77,7 @@ internal sealed class RemoveStaging(
     private bool SupersedeIfObserved(in ItemView item, KeyEditor? fields)
     {
         if (!ItemPath.IsOfValue(item.Path) || (cursor.IsRemoved(item) && !TakesHidden(item))) return true;
+        if (OwnNotes?.Spares(item) == true) return true;
         var id = WriteId.Of(item.Path, item.Payload);
         var isObserved = observed?.Contains(cursor.WriterOf(item), item.Counter) != false;
         if (ResetStaging.Concerns(item)) isObserved = resets.Take(item, isObserved);

@@ -59,6 +59,9 @@ internal abstract class TypeDefinition(DataType type) : ItemLayout(type)
     /// <summary>False if neither the item at this path nor a later one makes its key exist.</summary>
     public virtual bool CanMakeKeyExist(ReadOnlySpan<byte> path) => true;
 
+    /// <summary>True if the counter with this increment may have the same ids as another. It then has no <see cref="IdRun"/>.</summary>
+    public virtual bool MayShareIncrements(ItemTree tree, ReadOnlySpan<byte> path) => false;
+
     /// <summary>The dots that the removes of a write may supersede; null for all that the replica has.</summary>
     public virtual DotSet? LimitOfRemoves(DotSet? observed, OperationStager stager) => observed;
 

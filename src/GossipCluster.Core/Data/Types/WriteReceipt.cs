@@ -18,6 +18,18 @@ internal sealed class WriteReceipt
         XxHash3.Hash(form.Written, _bytes.AsSpan(WriteId.ByteCount));
     }
 
+    /// <summary>The ids of the writes that have a receipt in a key, and can still be repeated.</summary>
+    public static List<UInt128> UnsettledIn(ItemTree tree, SettledItems settled)
+    {
+        List<UInt128> ids = [];
+        foreach (ref readonly var note in tree.Below([tree.RootByte, ItemPath.Removed, ItemPath.Life]))
+        {
+            if (note.Path is [_, _, _, .. { Length: > WriteId.ByteCount } id] && !settled.IsSettled(id)) ids.Add(WriteId.NumberOf(id));
+        }
+
+        return ids;
+    }
+
     public bool IsIdIn(KeyCursor cursor) => Has(cursor, _bytes.AsSpan(0, WriteId.ByteCount));
 
     /// <summary>For a key that has the id: an error if that was another write.</summary>

@@ -103,8 +103,7 @@ public sealed class ElementHistoryTests
 
             // Increments and appends expire with their own time.
             var lasting = _done.Select(done => done.Write)
-                .Where(write => !Expires || write.Verb is not (ListVerb.Count or ListVerb.Tag))
-                .Where(write => !_workload.MayBeInTwoObjects(write.Id, adding => _done.Count(done => done.Write == adding)));
+                .Where(write => !Expires || write.Verb is not (ListVerb.Count or ListVerb.Tag));
             return ListChecks.FindMalformed(document)
                 ?? ListChecks.FindDisorder(document, _workload)
                 ?? lasting.Select(write => ListChecks.FindLost(document, write, _workload)).FirstOrDefault(fault => fault is not null)
