@@ -22,8 +22,8 @@ internal sealed class DocumentBuilder : ValueBuilder
     // An estimate that is seldom too low, so that the text is written without a copy.
     private int _byteCount = IntegerBytesMax;
 
-    // Only edits of texts can belong to another object than the one that they are in.
-    private bool _mustGatherEdits;
+    // The places with parts, from the top down. Only there can objects be rivals. Null once their edits are gathered.
+    private List<MemberNode>? _holders;
 
     public override bool HasValue => _top.Winner is { IsObject: true } or { IsWholeObject: true };
 
@@ -34,17 +34,14 @@ internal sealed class DocumentBuilder : ValueBuilder
     {
         get
         {
-            if (_mustGatherEdits) GatherEdits(rivals: []);
+            foreach (var holder in _holders ?? []) RepeatedElements.GatherEditsBelow(holder);
+            _holders = null;
             return new(_top);
         }
     }
 
     /// <summary>Takes the edits of its elements from the same member in rival objects. All items must have been taken.</summary>
-    public void GatherEdits(List<DocumentBuilder> rivals)
-    {
-        RepeatedElements.GatherEdits(_top, rivals.ConvertAll(rival => rival._top));
-        _mustGatherEdits = false;
-    }
+    public void GatherEdits(List<DocumentBuilder> rivals) => RepeatedElements.GatherEdits(_top, rivals.ConvertAll(rival => rival._top));
 
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
@@ -127,6 +124,12 @@ internal sealed class DocumentBuilder : ValueBuilder
         }
     }
 
+    private void AddHolder(MemberNode member)
+    {
+        _holders ??= [];
+        _holders.Add(member);
+    }
+
     private MemberNode MemberAt(ReadOnlySpan<byte> path, scoped in ItemView item, out ReadOnlySpan<byte> below)
     {
         var member = _top;
@@ -140,10 +143,10 @@ internal sealed class DocumentBuilder : ValueBuilder
 
             if (TextPart.Of(name) is { } part)
             {
+                if (!member.HasParts) AddHolder(member);
                 member = member.GetOrAdd(part);
                 member.Place = item.PathMemory[..^below.Length];
                 isInText = true;
-                _mustGatherEdits = true;
                 continue;
             }
 

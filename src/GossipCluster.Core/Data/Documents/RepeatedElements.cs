@@ -4,15 +4,19 @@ namespace GossipCluster.Core.Data.Documents;
 /// <remarks>The attempts of a repeated write can land in rival objects. Their elements are the same, so they share their edits.</remarks>
 internal static class RepeatedElements
 {
+    /// <summary>Moves such edits from the objects at a place into the one that shows.</summary>
+    public static void GatherEditsBelow(MemberNode holder) => GatherInObject(holder, rivals: []);
+
     /// <summary>Moves such edits into a member and into the members below it.</summary>
     /// <param name="shown">The member that a read shows.</param>
     /// <param name="rivals">The same member in other objects.</param>
     public static void GatherEdits(MemberNode shown, List<MemberNode> rivals)
     {
-        foreach (var rival in rivals) TakeEdits(shown, rival);
+        // What a member has absorbed can have rival objects of its own.
+        if (rivals is [] && shown.SharedPlaces is null) return;
 
-        if (shown.Winner is { IsWholeObject: true } whole) GatherInMembers(shown[TextPart.OfObject(whole)], [shown, .. rivals]);
-        if (shown.Winner is null or { IsObject: true }) GatherInMembers(shown, [shown, .. rivals]);
+        foreach (var rival in rivals) TakeEdits(shown, rival);
+        GatherInObject(shown, rivals);
         if (shown.Winner is null or { IsArray: true }) GatherInElements(shown, rivals);
     }
 
@@ -30,15 +34,24 @@ internal static class RepeatedElements
         }
     }
 
-    private static void GatherInMembers(MemberNode? shown, List<MemberNode> holders)
+    private static void GatherInObject(MemberNode holder, List<MemberNode> rivals)
     {
-        if (shown?.Members is not { } members) return;
+        if (ObjectShownAt(holder) is not { Members: { } members } shown) return;
 
-        var objects = holders.SelectMany(holder => holder.Parts.Select(part => part.Value).Prepend(holder));
-        var rivals = objects.Where(other => other != shown && other.Members is not null).Select(other => other.MembersByName()).ToList();
+        var objects = rivals.Prepend(holder).SelectMany(each => each.Parts.Select(part => part.Value).Prepend(each));
+        var others = objects.Where(other => other != shown && other.Members is not null).Select(other => other.MembersByName()).ToList();
+        if (others is [] && shown.SharedPlaces is null) return;
+
         foreach (var member in members.Where(member => member.MayHaveElements))
-            GatherEdits(member, [.. rivals.Select(rival => rival.GetValueOrDefault(member.Name)).OfType<MemberNode>()]);
+            GatherEdits(member, [.. others.Select(other => other.GetValueOrDefault(member.Name)).OfType<MemberNode>()]);
     }
+
+    private static MemberNode? ObjectShownAt(MemberNode holder) => holder.Winner switch
+    {
+        null or { IsObject: true } => holder,
+        { IsWholeObject: true } whole => holder[TextPart.OfObject(whole)],
+        _ => null,
+    };
 
     private static void GatherInElements(MemberNode shown, List<MemberNode> rivals)
     {

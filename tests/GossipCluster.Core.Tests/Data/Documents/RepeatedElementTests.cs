@@ -1,9 +1,11 @@
 using System.Text.Json.Nodes;
 using CsCheck;
 using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Documents.DocumentCopies;
 
@@ -48,6 +50,26 @@ public sealed class RepeatedElementTests
         _copies.Write(_copies.A, Edit("/l/~=1", Remove));
 
         Assert.Equal("{'l':[]}", _copies.Settled());
+    }
+
+    [Theory]
+    [MemberData(nameof(Stories))]
+    public void Queries_and_guards_see_the_edit_too(Rivals rivals, bool isNested)
+    {
+        var place = isNested ? "/o" : string.Empty;
+        Create(rivals, place);
+        Repeat(Add("[1]", isSet: false, place));
+        _copies.Write(_copies.A, Edit($"{place}/l/~=1", Set("2")));
+        _copies.Settled();
+
+        var member = new IndexedMember($"{place}/l");
+        var tree = _copies.C.Durable.TreeOf(Order);
+        var excerpt = new DocumentExcerpts([member]).Read(tree, _copies.C.Table, now: 0, Slicer.Unlimited).GetResult();
+        var guarded = Edit("/seen", Set("true")) with { IsLocal = true, Expect = [Expecting($"{place}/l", "[2]")] };
+
+        Assert.Equal("[2]"u8, Assert.Single(member.TextsIn(excerpt.Json)).Span);
+        Assert.Contains(new IndexedItems(member, IndexRules.Default).TextsOf(tree, out _), text => text.Span is [(byte)'2']);
+        Assert.Null(_copies.Try(_copies.C, guarded).Error);
     }
 
     [Theory]
