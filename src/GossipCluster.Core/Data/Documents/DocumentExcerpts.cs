@@ -35,10 +35,11 @@ internal sealed class DocumentExcerpts(IEnumerable<IndexedMember> members) : Exc
     private IEnumerable<byte[]> PlacesIn(ItemTree tree)
     {
         byte[] root = [tree.RootByte];
+        var marks = RemovedElements.PartOfMarks.Below(root);
         yield return DocumentPath.VersionsAt(root);
 
         foreach (var place in PlacesBelow(tree, root, _top)) yield return place;
-        foreach (var part in DocumentPath.EditedParts(tree, root))
+        foreach (var part in DocumentPath.EditedParts(tree, root).Concat(DocumentPath.EditedParts(tree, marks)))
         {
             foreach (var member in _top) yield return [.. part, .. member.Field];
         }

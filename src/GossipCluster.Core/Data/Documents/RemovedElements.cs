@@ -3,11 +3,14 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>Marks the edited elements that a remove takes with their array, if a retry can bring them back (docs/design.md#0107).</summary>
-/// <remarks>A mark is an owner item in an object that no text has. So only another attempt of its owner shows the element as gone.</remarks>
+/// <summary>Marks the edited elements that a remove takes with their text, if a retry can bring them back (docs/design.md#0107).</summary>
+/// <remarks>A mark is an owner item in an object that no text has. So it counts only for another attempt of its owner.</remarks>
 internal sealed class RemovedElements(OperationStager stager)
 {
-    private static readonly byte[] ObjectOfMarks = new TextPart(ulong.MaxValue, IsHeld: true).Below([]);
+    /// <summary>Below this part of the document, the marks have the paths of their elements.</summary>
+    public static readonly TextPart PartOfMarks = new(ulong.MaxValue, IsHeld: true);
+
+    private static readonly byte[] ObjectOfMarks = PartOfMarks.Below([]);
 
     private readonly KeyCursor _cursor = stager.Cursor;
     private readonly OrderedDictionary<ReadOnlyMemory<byte>, List<Creation>> _marks = new(ElementList.ByContent);
@@ -23,9 +26,9 @@ internal sealed class RemovedElements(OperationStager stager)
         {
             if (safe.Contains(owner.Stamp)) continue;
 
-            var path = PathOfMark(holder, TextPart.At(edit.Path, holder.Length)!.Value);
-            if (!_marks.ContainsKey(path)) _marks[path] = [];
-            if (!_marks[path].Exists(known => known.Stamp == owner.Stamp)) _marks[path].Add(owner);
+            // The part of the holder is an element, or else a whole object whose text has the element. The path does not show which.
+            if (holder.Length > 1) Add(PathOfMark(edit.Path, holder.Length), owner);
+            if (NextPart(edit.Path, holder.Length) is { } inner) Add(PathOfMark(edit.Path, inner), owner);
         }
     }
 
@@ -40,11 +43,29 @@ internal sealed class RemovedElements(OperationStager stager)
         _marks.Clear();
     }
 
-    private static byte[] PathOfMark(ReadOnlySpan<byte> holder, TextPart part)
+    private static int? NextPart(ReadOnlySpan<byte> path, int node)
     {
-        var start = TextPart.At(holder, 1) is null ? 1 : DocumentPath.EndOfMember(holder, 1);
-        var element = part with { IsRank = false };
-        return [.. element.Below([holder[0], .. ObjectOfMarks, .. holder[start..]]), ItemPath.Presence];
+        for (var start = DocumentPath.EndOfMember(path, node); start > 0; start = DocumentPath.EndOfMember(path, start))
+        {
+            if (TextPart.At(path, start) is not null) return start;
+        }
+
+        return null;
+    }
+
+    /// <summary>For the part that begins at a node of an edit. The mark of a text in a whole document leaves that document out.</summary>
+    private static byte[] PathOfMark(ReadOnlySpan<byte> edit, int node)
+    {
+        var isInWholeDocument = TextPart.At(edit, 1) is not null && DocumentPath.HolderOf(edit).Length > 1;
+        var start = isInWholeDocument ? DocumentPath.EndOfMember(edit, 1) : 1;
+        var element = TextPart.At(edit, node)!.Value with { IsRank = false };
+        return [.. element.Below([edit[0], .. ObjectOfMarks, .. edit[start..node]]), ItemPath.Presence];
+    }
+
+    private void Add(byte[] path, Creation owner)
+    {
+        if (!_marks.ContainsKey(path)) _marks[path] = [];
+        if (!_marks[path].Exists(known => known.Stamp == owner.Stamp)) _marks[path].Add(owner);
     }
 
     /// <summary>The writes that need no mark. They cannot be repeated, or a note hides all that another attempt adds here.</summary>
@@ -54,12 +75,11 @@ internal sealed class RemovedElements(OperationStager stager)
 
         safe = [];
         var tree = _cursor.Original;
-        foreach (ref readonly var item in tree.At(DocumentPath.VersionsAt([_cursor.Root]))) safe.Add(new DocumentItem(item.Payload).Stamp);
         foreach (ref readonly var item in tree.Below(DocumentPath.AppendsAt(holder.Span))) safe.Add(new DocumentItem(item.Payload).Stamp);
         foreach (ref readonly var item in tree.At(DocumentPath.VersionsAt(holder.Span)))
         {
             var version = new DocumentItem(item.Payload);
-            if (!DocumentText.IsArray(version.Text) || version.Id.IsEmpty || stager.Settled.IsSettled(version.Id)) safe.Add(version.Stamp);
+            if (version.Id.IsEmpty || stager.Settled.IsSettled(version.Id)) safe.Add(version.Stamp);
         }
 
         _safeWrites[holder] = safe;

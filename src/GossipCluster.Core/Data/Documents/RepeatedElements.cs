@@ -5,7 +5,11 @@ namespace GossipCluster.Core.Data.Documents;
 internal static class RepeatedElements
 {
     /// <summary>Moves such edits from the objects at a place into the one that shows.</summary>
-    public static void GatherEditsBelow(MemberNode holder) => GatherInObject(holder, rivals: []);
+    public static void GatherEditsBelow(MemberNode holder)
+    {
+        if (holder[RemovedElements.PartOfMarks] is { } marks) TakeEdits(holder, marks);
+        GatherInObject(holder, rivals: []);
+    }
 
     /// <summary>Moves such edits into a member and into the members below it.</summary>
     /// <param name="shown">The member that a read shows.</param>

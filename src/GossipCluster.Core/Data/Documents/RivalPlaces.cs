@@ -51,7 +51,8 @@ internal static class RivalPlaces
 
     private static IEnumerable<byte[]> PartsIn(ItemTree tree, List<byte[]> holders, TextPart part, byte[] holder, bool hasMembers)
     {
-        var kind = part.IsHeld && hasMembers ? KindAt(tree, holder) : Kind.Array;
+        var mayBeObject = part.IsHeld && (hasMembers || holder.Length == 1);
+        var kind = mayBeObject ? KindAt(tree, holder) : Kind.Array;
         foreach (var place in holders)
         {
             if (kind != Kind.Array) yield return place;

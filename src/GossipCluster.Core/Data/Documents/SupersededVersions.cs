@@ -63,7 +63,7 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
             else _removed.Add(owner);
         }
 
-        if (!ownersStay && DocumentPath.HolderOf(item.Path) is { Length: > 1 } holder)
+        if (!ownersStay && DocumentPath.HolderOf(item.Path) is { IsEmpty: false } holder)
         {
             _elements ??= new RemovedElements(stager);
             _elements.Take(item, holder);

@@ -64,10 +64,9 @@ public sealed class RepeatedElementTests
 
         var member = new IndexedMember($"{place}/l");
         var tree = _copies.C.Durable.TreeOf(Order);
-        var excerpt = new DocumentExcerpts([member]).Read(tree, _copies.C.Table, now: 0, Slicer.Unlimited).GetResult();
         var guarded = Edit("/seen", Set("true")) with { IsLocal = true, Expect = [Expecting($"{place}/l", "[2]")] };
 
-        Assert.Equal("[2]"u8, Assert.Single(member.TextsIn(excerpt.Json)).Span);
+        Assert.Equal("[2]"u8, ExcerptOf(member));
         Assert.Contains(new IndexedItems(member, IndexRules.Default).TextsOf(tree, out _), text => text.Span is [(byte)'2']);
         Assert.Null(_copies.Try(_copies.C, guarded).Error);
     }
@@ -128,6 +127,36 @@ public sealed class RepeatedElementTests
 
         Deliver(_copies.C, _copies.Write(_copies.A, Edit("/l/~={'id':1}/done", Set("true"))));
         _copies.Write(_copies.C, Edit("/l", Set("[2]")));
+
+        Assert.Equal("{'l':[2]}", _copies.Settled());
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("/o")]
+    public void A_remove_that_has_only_the_edit_removes_its_element_from_a_repeated_replacement(string place)
+    {
+        _copies.Start("{}");
+        Repeat(Edit(place, Whole("{'l':[1,2]}")));
+
+        Deliver(_copies.C, _copies.Write(_copies.A, Edit($"{place}/l/~=1", Remove)));
+        _copies.Write(_copies.C, place == "" ? Operation.Delete.Instance : Edit(place, Remove));
+
+        Assert.Equal(place == "" ? "{'l':[2]}" : "{'o':{'l':[2]}}", _copies.Settled());
+        Assert.Equal("[2]"u8, ExcerptOf(new IndexedMember($"{place}/l")));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Two_repeated_puts_that_replace_each_other_do_not_bring_back_a_removed_element(bool isWhole)
+    {
+        var olderId = _copies.NewId();
+        _copies.Write(_copies.B, Put("{'l':[]}"), olderId);
+        Repeat(isWhole ? new EditDocument(Whole("{'l':[1,2]}")) : Put("{'l':[1,2]}"));
+
+        _copies.Write(_copies.A, Edit("/l/~=1", Remove));
+        _copies.Write(_copies.A, Put("{'l':[]}"), olderId);
 
         Assert.Equal("{'l':[2]}", _copies.Settled());
     }
@@ -240,6 +269,13 @@ public sealed class RepeatedElementTests
 
         _copies.Settled();
         return [.. shown, NodeOf(_copies.A.Read(Order))];
+    }
+
+    private ReadOnlySpan<byte> ExcerptOf(IndexedMember member)
+    {
+        var tree = _copies.C.Durable.TreeOf(Order);
+        var excerpt = new DocumentExcerpts([member]).Read(tree, _copies.C.Table, now: 0, Slicer.Unlimited).GetResult();
+        return Assert.Single(member.TextsIn(excerpt.Json)).Span;
     }
 
     private void SettleAndGoOn()
