@@ -34,16 +34,7 @@ void Run(string command, string arguments, IDictionary<string, string> environme
 }
 
 // The commits of earlier releases.
-var releases = new Dictionary<string, string>
-{
-    ["0.0"] = "6db27b2",
-    ["0.1"] = "c8cb42f",
-    ["0.2"] = "3072a2a",
-    ["0.3"] = "cab719bd",
-    ["0.4"] = "09c25cd7",
-    ["0.5"] = "aed5f6f7",
-    ["0.6"] = "ef30cfa3",
-};
+var releases = System.IO.File.ReadLines(".ci/releases").Select(line => line.Split(' ')).ToDictionary(row => row[0], row => row[1]);
 
 // Accepts a release, as 0.3 or 0.3.0, or any name that git has for a commit.
 string CommitOf(string name)
@@ -165,14 +156,16 @@ Task("Healing")
 
 Task("Upgrade")
     .Description("Upgrades a cluster of the real program of a release to this tree, or checks its refusal if it is too old: --from=0.5, or a commit.")
-    .Does(() => WithSourceOf(Argument<string>("from"), source =>
+    .Does(() =>
     {
-        Run("dotnet", $"publish \"{source}/src/GossipCluster.Node\" -c Release -p:RunAnalyzers=false -o \"{source}/node\"");
+        var old = $"{work}/old";
+        CleanDirectory(old);
+        Run("bash", $".ci/previous \"{old}\" {CommitOf(Argument<string>("from"))}");
         Run(
             "dotnet",
-            $"run -c {configuration} --project tests/GossipCluster.EndToEnd.Tests -- -explicit only -diagnostics -class *.OldProgramSpec",
-            new Dictionary<string, string> { ["GOSSIPCLUSTER_OLD_NODE"] = $"{source}/node/GossipCluster.Node.dll" });
-    }));
+            $"run -c {configuration} --project tests/GossipCluster.EndToEnd.Tests -- -explicit on -diagnostics -class *.OldProgramSpec",
+            new Dictionary<string, string> { ["GOSSIPCLUSTER_LONG"] = "1", ["GOSSIPCLUSTER_PREVIOUS"] = old });
+    });
 
 Task("Bench")
     .Description("Benchmarks: --filter=*Increment* (default: all).")

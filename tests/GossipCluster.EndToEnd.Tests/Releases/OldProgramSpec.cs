@@ -1,20 +1,26 @@
 using System.Reflection;
+using System.Text.Json.Nodes;
 using GossipCluster.Commands.Security;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>Runs with the real program of an earlier release or commit: <c>dotnet cake --target=Upgrade --from=0.5</c>.</summary>
+/// <summary>Runs with the real node of the previous release.</summary>
+/// <remarks><c>dotnet cake --target=Upgrade --from=0.5</c> runs it with that of another release or commit.</remarks>
 public sealed class OldProgramSpec : ClusterTest
 {
-    private const string Variable = "GOSSIPCLUSTER_OLD_NODE";
     private const string CannotMix = "This version cannot run beside the old one.";
     private const int Counters = 100;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    [Fact(Explicit = true)]
+    /// <summary>The first release with edits of elements, searches, consumer groups and bitmaps.</summary>
+    private static readonly Version WithElements = new(0, 6);
+
+    [Fact]
     public async Task A_cluster_of_the_old_program_is_upgraded_node_by_node_under_load()
     {
+        TakesLong();
         var program = OldProgram();
         Assert.SkipWhen(IsTooOld(program), CannotMix);
         var cluster = Start(3, new ClusterPlan
@@ -34,30 +40,27 @@ public sealed class OldProgramSpec : ClusterTest
         }
 
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
-        var data = new SampleData(cluster, hasRedis: true);
-        await data.CreateTypesAsync();
-        await data.WriteAsync("old");
-        await data.DeleteAsync();
-        var recording = new Recording(Directory.CreateDirectory(cluster[0].DataFolder + "-answers").FullName);
-        await recording.SaveAnswersAsync(data, cluster[0]);
-        if (AssemblyName.GetAssemblyName(program).Version >= new Version(0, 5))
-        {
-            await DocumentSample.CreateTypesAsync(cluster[0]);
-            await DocumentSample.WriteAsync(cluster, "early");
-            await DocumentSample.WriteAsync(cluster, "late");
-            if (AssemblyName.GetAssemblyName(program).Version >= new Version(0, 6)) await DocumentSample.EditElementsAsync(cluster, "late");
-            await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
-            await recording.SaveDocumentsAsync(cluster[0], ["early", "late"]);
-        }
+        var recording = await WriteSamplesAsync(cluster, VersionOf(program));
 
-        var summary = await RollingUpgrade.RunAsync(cluster, recording, upgrade: node => node.Install(null), Cancel);
+        var summary = await RollingUpgrade.RunAsync(cluster, recording, upgrade: node => node.Install(null), Cancel, UseMixedClusterAsync);
 
+        foreach (var node in cluster) await WaitForNewCapabilitiesAsync(node);
         TestContext.Current.SendDiagnosticMessage(summary);
+
+        // First a new node coordinates two old ones, and then the last old node coordinates two new ones.
+        async Task UseMixedClusterAsync(ClusterNode upgraded)
+        {
+            if (upgraded == cluster[2] || VersionOf(program) < WithElements) return;
+
+            var coordinator = upgraded == cluster[0] ? cluster[0] : cluster[2];
+            await TestApplication.AssertClientWorksAsync(TestApplication.OfThisTree, coordinator, $"through-{coordinator.Name}");
+        }
     }
 
-    [Fact(Explicit = true)]
+    [Fact]
     public async Task The_first_region_is_named_beside_an_old_node_and_a_second_one_joins_after_the_upgrade()
     {
+        TakesLong();
         Assert.SkipWhen(IsTooOld(OldProgram()), CannotMix);
         var regions = new Dictionary<string, string>(StringComparer.Ordinal);
         var cluster = Start(2, new ClusterPlan
@@ -92,6 +95,7 @@ public sealed class OldProgramSpec : ClusterTest
         foreach (var node in cluster) await Healing.AssertCountersAsync(node, Counters, 5, Cancel);
     }
 
+    /// <summary>Explicit, because the previous release is never too old.</summary>
     [Fact(Explicit = true)]
     public async Task A_program_that_is_too_old_is_refused_and_its_cluster_is_upgraded_after_a_stop()
     {
@@ -124,7 +128,7 @@ public sealed class OldProgramSpec : ClusterTest
         }
 
         // A new node of 0.4 has entered the ring before its version was known.
-        var hasEntered = AssemblyName.GetAssemblyName(program).Version >= new Version(0, 4);
+        var hasEntered = VersionOf(program) >= new Version(0, 4);
         if (hasEntered) members = [.. cluster];
         foreach (var old in members[2..])
         {
@@ -137,7 +141,51 @@ public sealed class OldProgramSpec : ClusterTest
         Assert.Equal(members.Length, (await members[0].Client.MembersAsync(Cancel)).Count);
     }
 
-    private static bool IsTooOld(string program) => AssemblyName.GetAssemblyName(program).Version < new Version(0, 5);
+    /// <summary>Writes all kinds of data that the old version has, and records its answers.</summary>
+    private static async Task<Recording> WriteSamplesAsync(ProcessCluster cluster, Version version)
+    {
+        string[] names = ["early", "late"];
+        var recording = new Recording(Directory.CreateDirectory(cluster[0].DataFolder + "-answers").FullName);
+        var data = new SampleData(cluster, hasRedis: true, hasDecisions: true);
+        await data.CreateTypesAsync();
+        await data.WriteAsync("old");
+        await data.DeleteAsync();
+        await recording.SaveAnswersAsync(data, cluster[0]);
+
+        await DocumentSample.CreateTypesAsync(cluster[0]);
+        foreach (var name in names) await DocumentSample.WriteAsync(cluster, name);
+        if (version >= WithElements)
+        {
+            await DocumentSample.EditElementsAsync(cluster, "late");
+            await AtomicSample.CreateTypeAsync(cluster[0]);
+            await SearchSample.CreateTypeAsync(cluster[0]);
+            await AtomicSample.WriteAsync(cluster, "late");
+            await SearchSample.JoinAsync(cluster[1], "late");
+            await recording.SaveAtomicAnswersAsync(cluster[0], ["late"]);
+        }
+
+        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
+        await recording.SaveDocumentsAsync(cluster[0], names);
+        return recording;
+    }
+
+    /// <summary>New features stay off until a node knows that all members have them.</summary>
+    private static Task WaitForNewCapabilitiesAsync(ClusterNode node) => Eventually.TrueAsync(
+        async _ =>
+        {
+            var reply = await node.GetAsync("/cluster/members");
+            var missing =
+                from member in JsonNode.Parse(reply.Body)!["members"]!.AsArray()
+                from capability in Capabilities.All.ToNames().Except(member!["capabilities"]!.AsArray().GetValues<string>())
+                select $"{node.Name} does not know that {member!["name"]} has {capability}";
+            return missing.FirstOrDefault();
+        },
+        Patience,
+        Cancel);
+
+    private static Version VersionOf(string program) => AssemblyName.GetAssemblyName(program).Version!;
+
+    private static bool IsTooOld(string program) => VersionOf(program) < new Version(0, 5);
 
     private static Task WaitForMembersAsync(ClusterNode node, int reachable = 3) => Eventually.EqualAsync(
         reachable, async cancel => (await node.Client.MembersAsync(cancel)).Count(member => member.Reachable), Patience, Cancel);
@@ -145,10 +193,5 @@ public sealed class OldProgramSpec : ClusterTest
     private static Task WaitForLogAsync(ClusterNode node, string text) => Eventually.EqualAsync(
         true, async cancel => (await node.LogAsync(cancel)).Contains(text, StringComparison.Ordinal), Patience, Cancel);
 
-    private static string OldProgram()
-    {
-        var program = Environment.GetEnvironmentVariable(Variable);
-        Assert.True(File.Exists(program), $"Set {Variable} to the GossipCluster.Node.dll of the old version.");
-        return program;
-    }
+    private static string OldProgram() => PreviousRelease.Require("node", "GossipCluster.Node.dll");
 }
