@@ -27,6 +27,7 @@ public sealed class OldProgramSpec : ClusterTest
         {
             Later = ["n1", "n2", "n3"],
             Redis = true,
+            Extra = Recording.Arguments,
             Environment = new Dictionary<string, string>
             {
                 ["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create(),
@@ -42,19 +43,25 @@ public sealed class OldProgramSpec : ClusterTest
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         var recording = await WriteSamplesAsync(cluster, VersionOf(program));
 
-        var summary = await RollingUpgrade.RunAsync(cluster, recording, upgrade: node => node.Install(null), Cancel, UseMixedClusterAsync);
+        var summary = await RollingUpgrade.RunAsync(cluster, recording, upgrade: node => node.Install(null), Cancel);
 
         foreach (var node in cluster) await WaitForNewCapabilitiesAsync(node);
         TestContext.Current.SendDiagnosticMessage(summary);
+    }
 
-        // First a new node coordinates two old ones, and then the last old node coordinates two new ones.
-        async Task UseMixedClusterAsync(ClusterNode upgraded)
-        {
-            if (upgraded == cluster[2] || VersionOf(program) < WithElements) return;
+    /// <summary>With two nodes, each quorum needs both versions.</summary>
+    [Fact]
+    public async Task A_new_client_uses_all_old_features_through_an_old_and_a_new_node_of_one_cluster()
+    {
+        TakesLong();
+        var program = OldProgram();
+        Assert.SkipWhen(VersionOf(program) < WithElements, "The old version lacks features that the client uses.");
+        var cluster = Start(2, new ClusterPlan { Later = ["n1"], Extra = Recording.Arguments });
+        cluster[0].Install(program);
+        await cluster[0].RestartAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
 
-            var coordinator = upgraded == cluster[0] ? cluster[0] : cluster[2];
-            await TestApplication.AssertClientWorksAsync(TestApplication.OfThisTree, coordinator, $"through-{coordinator.Name}");
-        }
+        foreach (var node in cluster) await TestApplication.AssertClientWorksAsync(TestApplication.OfThisTree, node, node.Name);
     }
 
     [Fact]

@@ -17,14 +17,9 @@ internal static class RollingUpgrade
     /// <param name="recording">What the old version has answered.</param>
     /// <param name="upgrade">Installs the new version on a stopped node.</param>
     /// <param name="cancel">Stops the clients.</param>
-    /// <param name="afterUpgradeOf">Further checks, under the same load, when a node has come back with the new version.</param>
     /// <returns>How many requests were made.</returns>
     public static async Task<string> RunAsync(
-        ProcessCluster cluster,
-        Recording recording,
-        Action<ClusterNode> upgrade,
-        CancellationToken cancel,
-        Func<ClusterNode, Task>? afterUpgradeOf = null)
+        ProcessCluster cluster, Recording recording, Action<ClusterNode> upgrade, CancellationToken cancel)
     {
         using var load = new RetryingLoad([.. cluster], cancel);
         using var gate = new LoadGate(clients: 2);
@@ -60,7 +55,7 @@ internal static class RollingUpgrade
                 upgrade(node);
                 await node.RestartAsync();
                 await cluster.WaitRingCompleteAsync(Patience, cancel);
-                await Task.WhenAll(WaitForRequestsAsync(), afterUpgradeOf?.Invoke(node) ?? Task.CompletedTask);
+                await WaitForRequestsAsync();
                 foreach (var through in cluster) await recording.AssertDocumentsAsync(through);
             }
         }
