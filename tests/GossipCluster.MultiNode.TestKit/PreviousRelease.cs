@@ -11,7 +11,7 @@ public static class PreviousRelease
     public static string Require(string part, string file)
     {
         var folder = Environment.GetEnvironmentVariable(Variable);
-        Assert.SkipWhen(string.IsNullOrEmpty(folder), $"This test needs the previous release. Run .ci/previous FOLDER, and set {Variable}.");
+        if (string.IsNullOrEmpty(folder)) Assert.Skip($"This test needs the previous release: .ci/previous FOLDER, and {Variable}=FOLDER.");
 
         var path = Path.GetFullPath(Path.Combine(folder, part, file));
         Assert.True(File.Exists(path), $"{path} is missing. Set {Variable} to the full path of a folder that .ci/previous has filled.");

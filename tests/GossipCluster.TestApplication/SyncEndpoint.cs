@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace GossipCluster.TestApplication;
 
-/// <summary>The web application through which the <see cref="Technicians"/> sync. Each gets all parts and bills, and their own jobs.</summary>
+/// <summary>The <see cref="Technicians"/> sync through this application. Each gets all parts and bills, and their own jobs.</summary>
 internal static class SyncEndpoint
 {
     public const string BucketType = "service";

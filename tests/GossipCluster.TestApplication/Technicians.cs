@@ -61,7 +61,9 @@ internal sealed class Technicians(GossipClusterClient store, Uri endpoint, strin
         await ann.IncrementAsync<Part>("part/valve", part => part.Stock, -1);
         await bob.IncrementAsync<Part>("part/valve", part => part.Stock, -2);
         await ann.EditAsync<Job>("job/1", job => job with { Hours = job.Hours + 0.1m, Steps = [new(1, IsDone: true), new(3)] });
-        await _office.UpdateAsync<Job>(Bucket, "job/1", change => change.Increment(job => job.Hours, 0.2m).Append(job => job.Steps, new(4)));
+        await _office.UpdateAsync<Job>(Bucket, "job/1", change => change
+            .Increment(job => job.Hours, 0.2m)
+            .Append(job => job.Steps, new(4)));
         await BillAsync(bob, "A");
 
         await SyncAsync(ann, bob, ann);

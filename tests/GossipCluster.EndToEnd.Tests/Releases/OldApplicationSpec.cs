@@ -30,7 +30,8 @@ public sealed class OldApplicationSpec : ClusterTest
         await TestApplication.AssertClientWorksAsync(old, cluster[0], "old");
         await TestApplication.AssertClientWorksAsync(WithNewPackages(old, cluster[0]), cluster[1], "mixed");
 
-        await AssertStoredAsync(cluster[2], "/types/old-atomic/buckets/transactions/documents/bill%2F2", """{"reference":"B","number":2}""");
+        const string bill = "/types/old-atomic/buckets/transactions/documents/bill%2F2";
+        await AssertStoredAsync(cluster[2], bill, """{"reference":"B","number":2}""");
     }
 
     [Theory]
