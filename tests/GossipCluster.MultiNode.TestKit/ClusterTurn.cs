@@ -9,6 +9,7 @@ namespace GossipCluster.MultiNode.TestKit;
 /// <remarks>
 /// A permit is a file lock, which the system releases even if the process crashes. Only one test at a time collects permits, so small
 /// tests cannot starve a large one. A test that has a turn never waits for another, which prevents deadlocks: it gets what is free.
+/// Nodes mostly wait, but work hard as they start and under load. So a turn also waits while other turns keep the processors busy.
 /// </remarks>
 public sealed class ClusterTurn : IDisposable
 {
@@ -18,17 +19,25 @@ public sealed class ClusterTurn : IDisposable
     /// <summary>The permits of a node with its own process, which must compile its code again.</summary>
     public const int ForProcess = 3;
 
-    private const int PermitsOfProcessor = 9;
+    private const int PermitsOfProcessor = 12;
+    private const double BusyShare = 0.85;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan WatchTime = TimeSpan.FromMilliseconds(400);
     private static readonly List<string> Holders = [];
 
     private readonly List<FileStream> _permits = [];
     private readonly string _folder;
     private readonly string _holder;
+    private readonly Func<bool> _isMachineBusy;
     private bool _isDisposed;
 
-    private ClusterTurn(string folder, string holder) => (_folder, _holder) = (folder, holder);
+    private ClusterTurn(string folder, string holder, Func<bool> isMachineBusy)
+    {
+        _folder = folder;
+        _holder = holder;
+        _isMachineBusy = isMachineBusy;
+    }
 
     /// <summary>The number of permits.</summary>
     public static int All => PermitsOfProcessor * Environment.ProcessorCount;
@@ -53,7 +62,7 @@ public sealed class ClusterTurn : IDisposable
         var context = TestContext.Current;
         var holder = context.Test?.UniqueID ?? context.TestCollection?.UniqueID ?? string.Empty;
         var wanted = context.TestCase is ICoreTestCase { DisableParallelization: true } ? All : permits;
-        return Take(wanted, Path.Combine(Path.GetTempPath(), "gossip-test-permits"), holder, context.CancellationToken);
+        return Take(wanted, Path.Combine(Path.GetTempPath(), "gossip-test-permits"), holder, IsMachineBusy, context.CancellationToken);
     }
 
     /// <inheritdoc/>
@@ -69,10 +78,10 @@ public sealed class ClusterTurn : IDisposable
         foreach (var permit in _permits) permit.Dispose();
     }
 
-    internal static ClusterTurn Take(int permits, string folder, string holder, CancellationToken cancel)
+    internal static ClusterTurn Take(int permits, string folder, string holder, Func<bool> isMachineBusy, CancellationToken cancel)
     {
         Directory.CreateDirectory(folder);
-        var turn = new ClusterTurn(folder, holder);
+        var turn = new ClusterTurn(folder, holder, isMachineBusy);
         var wanted = Math.Min(permits, All);
         bool hasTurn;
         lock (Holders)
@@ -102,6 +111,7 @@ public sealed class ClusterTurn : IDisposable
         using (collecting)
         {
             while (!Collect(wanted)) Pause(cancel);
+            while (!IsOnlyTurn() && _isMachineBusy()) cancel.ThrowIfCancellationRequested();
         }
 
         Waited = Stopwatch.GetElapsedTime(start);
@@ -110,14 +120,38 @@ public sealed class ClusterTurn : IDisposable
     /// <summary>Takes free permits. Returns true if the turn has enough.</summary>
     private bool Collect(int wanted)
     {
-        for (var number = 0; number < All && _permits.Count < wanted; number++)
+        foreach (var name in OtherPermits())
         {
-            var name = number.ToString(CultureInfo.InvariantCulture);
-            if (_permits.Exists(own => Path.GetFileName(own.Name) == name)) continue;
+            if (_permits.Count == wanted) break;
             if (TryLock(name) is { } permit) _permits.Add(permit);
         }
 
         return _permits.Count == wanted;
+    }
+
+    /// <summary>Such a turn does not wait for the processors, because whatever keeps them busy may never end.</summary>
+    private bool IsOnlyTurn() => OtherPermits().All(name =>
+    {
+        using var free = TryLock(name);
+        return free is not null;
+    });
+
+    private string[] OtherPermits() =>
+    [
+        .. Enumerable.Range(0, All)
+            .Select(number => number.ToString(CultureInfo.InvariantCulture))
+            .Except(_permits.Select(own => Path.GetFileName(own.Name)), StringComparer.Ordinal),
+    ];
+
+    /// <summary>Watches the processors for a moment. Returns false where their time is unknown.</summary>
+    private static bool IsMachineBusy()
+    {
+        if (Platform.BusyTimeOfMachine() is not { } before) return false;
+
+        var start = Stopwatch.GetTimestamp();
+        Thread.Sleep(WatchTime);
+        var available = Stopwatch.GetElapsedTime(start) * Environment.ProcessorCount;
+        return Platform.BusyTimeOfMachine() - before > BusyShare * available;
     }
 
     private static void Pause(CancellationToken cancel)

@@ -183,6 +183,17 @@ public static class Platform
         return TimeSpan.FromMilliseconds(10 * hundredths);
     }
 
+    /// <summary>How long all processors have worked, without processes of low priority. Null on systems other than Linux.</summary>
+    public static TimeSpan? BusyTimeOfMachine()
+    {
+        if (!OperatingSystem.IsLinux()) return null;
+
+        // After "cpu" come the times of users, of low priority, and of the system.
+        var fields = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var hundredths = long.Parse(fields[1], CultureInfo.InvariantCulture) + long.Parse(fields[3], CultureInfo.InvariantCulture);
+        return TimeSpan.FromMilliseconds(10 * hundredths);
+    }
+
     /// <summary>The number of sockets that a process has open.</summary>
     public static int SocketsOf(int processId)
     {

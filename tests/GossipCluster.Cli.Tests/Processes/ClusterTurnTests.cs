@@ -38,8 +38,17 @@ public sealed class ClusterTurnTests : IDisposable
         Assert.Equal(1, more.Count);
     }
 
+    [Fact]
+    public void On_a_busy_machine_only_one_test_runs()
+    {
+        using var first = Take(1, "first", isMachineBusy: true);
+
+        Assert.Throws<OperationCanceledException>(() => Take(1, "second", isMachineBusy: true));
+    }
+
     public void Dispose() => _folder.Delete(recursive: true);
 
     /// <summary>Throws where a test would wait.</summary>
-    private ClusterTurn Take(int permits, string test) => ClusterTurn.Take(permits, _folder.FullName, test, GivenUp);
+    private ClusterTurn Take(int permits, string test, bool isMachineBusy = false) =>
+        ClusterTurn.Take(permits, _folder.FullName, test, () => isMachineBusy, GivenUp);
 }

@@ -13,7 +13,9 @@ public sealed class EvictionSpec : MultiNodeSpec
 
     private static readonly HttpClient Http = new();
 
-    [Fact(DisplayName = "Three nodes take five times their memory into a cache, refuse nothing, and evict only the keys that expire first")]
+    [Fact(
+        DisplayName = "Three nodes take five times their memory into a cache, refuse nothing, and evict only the keys that expire first",
+        DisableParallelization = true)]
     public async Task Five_times_the_memory()
     {
         TakesLong();

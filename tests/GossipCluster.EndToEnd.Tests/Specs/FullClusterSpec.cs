@@ -21,7 +21,9 @@ public sealed class FullClusterSpec : LimitedMemorySpec
 
     private IEnumerable<int> Acknowledged => _setReplies.Where(set => set.Value == "+OK").Select(set => set.Key);
 
-    [Fact(DisplayName = "Five full nodes of unequal weights restart, one is replaced, and deletes make room. No write is lost")]
+    [Fact(
+        DisplayName = "Five full nodes of unequal weights restart, one is replaced, and deletes make room. No write is lost",
+        DisableParallelization = true)]
     public async Task Restarts_a_replacement_and_deletes()
     {
         TakesLong();

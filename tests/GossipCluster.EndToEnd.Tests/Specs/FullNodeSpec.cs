@@ -10,7 +10,9 @@ public sealed partial class FullNodeSpec : LimitedMemorySpec
 {
     private static readonly string Megabyte = new('x', 1_000_000);
 
-    [Fact(DisplayName = "A node that its peers have filled starts again, frees the keys that were deleted meanwhile, and takes writes")]
+    [Fact(
+        DisplayName = "A node that its peers have filled starts again, frees the keys that were deleted meanwhile, and takes writes",
+        DisableParallelization = true)]
     public async Task A_small_node_among_large_ones()
     {
         TakesLong();
@@ -78,7 +80,9 @@ public sealed partial class FullNodeSpec : LimitedMemorySpec
         }
     }
 
-    [Fact(DisplayName = "If two of three voters are full, a producer gets OOM, and scripts still finish jobs and release a lock")]
+    [Fact(
+        DisplayName = "If two of three voters are full, a producer gets OOM, and scripts still finish jobs and release a lock",
+        DisableParallelization = true)]
     public async Task A_full_queue()
     {
         TakesLong();

@@ -13,7 +13,9 @@ public sealed class LargeBufferSpec : LimitedMemorySpec
     private static readonly string Small = new('x', 10_000);
     private static readonly string Large = new('x', 4_000_000);
 
-    [Fact(DisplayName = "A node that is short of memory does not fail when its peers send values of 4 MB between many small ones")]
+    [Fact(
+        DisplayName = "A node that is short of memory does not fail when its peers send values of 4 MB between many small ones",
+        DisableParallelization = true)]
     public async Task Large_values_on_a_node_that_is_short_of_memory()
     {
         TakesLong();

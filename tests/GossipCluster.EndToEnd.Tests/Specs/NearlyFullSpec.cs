@@ -11,7 +11,9 @@ public sealed class NearlyFullSpec : MultiNodeSpec
 
     private static readonly string Value = new('x', 1000);
 
-    [Fact(DisplayName = "Full nodes refill a lost disk, and a leave that does not fit waits for deletes. No node runs out of memory")]
+    [Fact(
+        DisplayName = "Full nodes refill a lost disk, and a leave that does not fit waits for deletes. No node runs out of memory",
+        DisableParallelization = true)]
     public async Task A_refill_and_a_leave()
     {
         TakesLong();
