@@ -17,14 +17,15 @@ public sealed class VersionTests
     [Fact]
     public Task The_node_prints_the_version_of_the_packages() => AssertPrintsVersionAsync(ProcessCluster.BuiltAlong);
 
-    /// <summary>The heading of 0.4.0 is 0.4, and that of 0.4.1 is 0.4.1.</summary>
+    /// <summary>The heading of 0.4.0 is 0.4, and that of 0.4.1 is 0.4.1. Changes since that release can come before it.</summary>
     [Fact]
     public void The_changelog_begins_with_the_version_of_the_packages()
     {
         var version = Version.Parse(OfPackages);
         var expected = version.ToString(version.Build == 0 ? 2 : 3);
 
-        var heading = File.ReadLines(Repository.PathOf("CHANGELOG.md")).First(line => line.StartsWith("## ", StringComparison.Ordinal));
+        var headings = File.ReadLines(Repository.PathOf("CHANGELOG.md")).Where(line => line.StartsWith("## ", StringComparison.Ordinal));
+        var heading = headings.SkipWhile(line => line == "## Unreleased").First();
 
         Assert.Equal($"## {expected}", heading);
     }
