@@ -41,7 +41,6 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     private readonly HashSet<Address> _levelNodes = [];
     private readonly EntryOffers _offers = new(node);
     private TimeSpan _seedInterval = options.ContactInterval;
-    private bool _isLevelWithSeed;
     private bool _hasEntered;
     private bool _isEntering;
     private EnterStep _lastStep = EnterStep.AskSeeds;
@@ -146,8 +145,9 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
             effects.Add(new StartEffect.NoteEntered());
         }
 
+        // A seed with the same metadata is no reason to stop asking. Both nodes may have moved, and not yet stored their new addresses.
         var isInRing = HasName && StandingIn(table.Durable) != RingStanding.Unknown;
-        if (!isInRing || (isAlone && !_isLevelWithSeed)) AskSeeds(now, effects);
+        if (!isInRing || isAlone) AskSeeds(now, effects);
         return effects;
     }
 
@@ -173,7 +173,6 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     /// <param name="isLevel">It has the same metadata as this node, which is in the ring.</param>
     public bool SeedAnswered(Address seed, bool knowsCluster, bool isLevel)
     {
-        _isLevelWithSeed |= knowsCluster && isLevel;
         if (isLevel) _levelNodes.Add(seed);
         var hadAgreed = _knowsCluster.TryGetValue(seed, out var knewCluster) && !knewCluster;
         _knowsCluster[seed] = knowsCluster;
@@ -181,7 +180,7 @@ internal sealed class NodeStart(LocalNode node, OwnCluster cluster, MetadataOpti
     }
 
     /// <summary>No peer is reachable any more. This node may have missed that the others moved, or that another process took its name: call <see cref="Next"/>.</summary>
-    public void LostAllPeers() => (_isLevelWithSeed, _seedInterval) = (false, options.ContactInterval);
+    public void LostAllPeers() => _seedInterval = options.ContactInterval;
 
     /// <summary>A process at this address answers under this node's name. True if it is the one that was asked: call <see cref="Next"/>.</summary>
     public bool HolderAnswered(Address address)

@@ -30,6 +30,20 @@ public sealed class NodeStartTests
     }
 
     [Fact]
+    public void A_member_that_reaches_nobody_keeps_asking_although_a_seed_has_had_the_same_metadata()
+    {
+        LearnCluster();
+        LearnMember("n1", Address(1));
+        var start = NodeOf(seeds: [Address(2)], isNew: false);
+        Run(start, Start);
+
+        start.SeedAnswered(Address(2), knowsCluster: true, isLevel: true);
+
+        Assert.Contains(new StartEffect.Ask(Address(2)), start.Next(_table, isAlone: true, Options.ContactInterval));
+        Assert.Empty(start.Next(_table, isAlone: false, Options.ContactInterval));
+    }
+
+    [Fact]
     public void The_first_seed_forms_a_cluster_when_the_others_know_none_or_are_silent()
     {
         var start = NodeOf(seeds: [Address(1), Address(2)]);
