@@ -7,8 +7,8 @@ namespace GossipCluster.MultiNode.TestKit;
 
 /// <summary>The permits with which a test runs nodes. All test processes on a machine share them, which limits the load.</summary>
 /// <remarks>
-/// A permit is a file lock, which the system releases even if the process crashes. Only one test at a time collects permits, so small
-/// tests cannot starve a large one. A test that has a turn never waits for another, which prevents deadlocks: it gets what is free.
+/// A permit is a <see cref="FileLock"/>. Only one test at a time collects permits, so small tests cannot starve a large one.
+/// A test that has a turn never waits for another, which prevents deadlocks: it gets what is free.
 /// Nodes mostly wait, but work hard as they start and under load. So a turn also waits while other turns keep the processors busy.
 /// </remarks>
 public sealed class ClusterTurn : IDisposable
@@ -80,7 +80,6 @@ public sealed class ClusterTurn : IDisposable
 
     internal static ClusterTurn Take(int permits, string folder, string holder, Func<bool> isMachineBusy, CancellationToken cancel)
     {
-        Directory.CreateDirectory(folder);
         var turn = new ClusterTurn(folder, holder, isMachineBusy);
         var wanted = Math.Min(permits, All);
         bool hasTurn;
@@ -160,15 +159,5 @@ public sealed class ClusterTurn : IDisposable
         cancel.ThrowIfCancellationRequested();
     }
 
-    private FileStream? TryLock(string name)
-    {
-        try
-        {
-            return new FileStream(Path.Combine(_folder, name), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException)
-        {
-            return null;
-        }
-    }
+    private FileStream? TryLock(string name) => FileLock.TryTake(_folder, name);
 }

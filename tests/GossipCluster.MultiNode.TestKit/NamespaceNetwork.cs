@@ -16,12 +16,14 @@ namespace GossipCluster.MultiNode.TestKit;
 public sealed class NamespaceNetwork : ILinkFaults, IDisposable
 {
     private const int HostsMax = 9;
+    private const int SubnetCount = 250;
     private readonly string _id = string.Create(CultureInfo.InvariantCulture, $"gsp{Environment.ProcessId % 100_000}{(char)('a' + (Interlocked.Increment(ref _count) % 26))}");
     private readonly int _subnet;
+    private readonly FileStream _reservation;
     private readonly List<NetworkHost> _hosts = [];
     private static int _count;
 
-    private NamespaceNetwork(int subnet) => _subnet = subnet;
+    private NamespaceNetwork(int subnet, FileStream reservation) => (_subnet, _reservation) = (subnet, reservation);
 
     /// <summary>A host, from 0 to 8.</summary>
     public NetworkHost this[int place] => _hosts[place];
@@ -38,9 +40,7 @@ public sealed class NamespaceNetwork : ILinkFaults, IDisposable
     /// <summary>Creates the nine hosts.</summary>
     public static NamespaceNetwork Create()
     {
-        // A private subnet to which the system has no route yet.
-        var subnet = Enumerable.Range(0, 250).Select(step => 1 + ((Environment.ProcessId + step) % 250)).First(number => !Run("ip", "route", "show", $"10.201.{number}.0/24").Contains("10.201.", StringComparison.Ordinal));
-        var network = new NamespaceNetwork(subnet);
+        var network = OnFreeSubnet();
         try
         {
             network.Build();
@@ -81,6 +81,25 @@ public sealed class NamespaceNetwork : ILinkFaults, IDisposable
                 // Not created.
             }
         }
+
+        _reservation.Dispose();
+    }
+
+    /// <summary>Takes a private subnet to which the system has no route. Its lock keeps others from taking it before it has one.</summary>
+    private static NamespaceNetwork OnFreeSubnet()
+    {
+        var folder = Path.Combine(Path.GetTempPath(), "gossip-test-subnets");
+        for (var step = 0; step < SubnetCount; step++)
+        {
+            var subnet = 1 + ((Environment.ProcessId + step) % SubnetCount);
+            if (FileLock.TryTake(folder, subnet.ToString(CultureInfo.InvariantCulture)) is not { } reservation) continue;
+
+            var routes = Run("ip", "route", "show", $"10.201.{subnet}.0/24");
+            if (!routes.Contains("10.201.", StringComparison.Ordinal)) return new NamespaceNetwork(subnet, reservation);
+            reservation.Dispose();
+        }
+
+        throw new InvalidOperationException("No subnet of 10.201.0.0/16 is free.");
     }
 
     Task ILinkFaults.SetAsync(ClusterNode a, ClusterNode b, bool sends, bool receives)

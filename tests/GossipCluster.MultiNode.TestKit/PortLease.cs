@@ -25,11 +25,11 @@ internal sealed class PortLease : IDisposable
 
     public static PortLease Take()
     {
-        var folder = Directory.CreateDirectory(Path.Combine(Path.GetTempPath(), "gossip-test-ports")).FullName;
+        var folder = Path.Combine(Path.GetTempPath(), "gossip-test-ports");
         for (var attempt = 0; attempt < Count; attempt++)
         {
             var port = First + (int)((uint)Interlocked.Increment(ref _next) % Count);
-            if (TryLock(Path.Combine(folder, port.ToString(CultureInfo.InvariantCulture))) is not { } held) continue;
+            if (FileLock.TryTake(folder, port.ToString(CultureInfo.InvariantCulture)) is not { } held) continue;
             if (Ports.IsFree(port)) return new PortLease(port, held);
             held.Dispose();
         }
@@ -38,16 +38,4 @@ internal sealed class PortLease : IDisposable
     }
 
     public void Dispose() => _lock.Dispose();
-
-    private static FileStream? TryLock(string path)
-    {
-        try
-        {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException)
-        {
-            return null;
-        }
-    }
 }

@@ -1,10 +1,8 @@
 using Akka.Actor;
-using Akka.Actor.Internal;
 using Akka.Actor.Setup;
 using Akka.Configuration;
 using GossipCluster.Actors.Configuration;
 using GossipCluster.Actors.Hosting;
-using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Storage;
@@ -41,8 +39,10 @@ public sealed class NodeActorTests : IDisposable
         {
             Storage = storage,
             Shards = new() { ShardCount = 2 },
-            Clock = new ClusterClock(new HoldingClock("shard-1", released)),
         };
+
+        // The only thread of shard-1 is busy before that shard exists.
+        system.Dispatchers.Lookup("held").Schedule(() => released.Wait(Patience));
         var root = system.ActorOf(NodeActor.CreateProps(parts), "gossip");
         try
         {
@@ -70,6 +70,8 @@ public sealed class NodeActorTests : IDisposable
             akka.loglevel = ERROR
             akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
             akka.cluster.roles = ["{{MemberRoles.Of(N1)}}"]
+            akka.actor.deployment { /gossip/shard-1 { dispatcher = held } }
+            held { type = ForkJoinDispatcher, dedicated-thread-pool.thread-count = 1 }
             akka.coordinated-shutdown.run-by-actor-system-terminate = off
             """).WithFallback(StorageConfig.Hocon(storage)).WithFallback(GossipHocon.Defaults("local"));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config), StorageConfig.Setup(storage));
@@ -81,15 +83,5 @@ public sealed class NodeActorTests : IDisposable
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(Cancel);
         deadline.CancelAfter(Patience);
         while (!isSo()) await Task.Delay(10, deadline.Token);
-    }
-
-    /// <summary>Holds one actor when it first asks for the time.</summary>
-    private sealed class HoldingClock(string actor, ManualResetEventSlim released) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow()
-        {
-            if (InternalCurrentActorCellKeeper.Current?.Self.Path.Name == actor) released.Wait(Patience);
-            return base.GetUtcNow();
-        }
     }
 }
