@@ -18,6 +18,10 @@ public sealed class ElementUpgradeSpec : ClusterTest
             ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "elements",
         };
         var cluster = await StartCompleteAsync(2, new ClusterPlan { EnvironmentOf = name => name == "n2" ? old : [] });
+
+        // Until n1 has synced, it passes writes on to n2. That node only pretends to be old, and would accept them.
+        await Operator.WaitSettledAsync(cluster, 2, Patience, Cancel);
+        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
         var documents = cluster[0].Client.Documents;
         await documents.PutAsync("b", "k", new Cart([1, 2, 3], 1.5m), cancel: Cancel);
 

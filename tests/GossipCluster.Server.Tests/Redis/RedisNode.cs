@@ -34,7 +34,9 @@ public sealed class RedisNode : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        _cluster = await ProcessCluster.StartSharedAsync(1, new ClusterPlan { Redis = true, Extra = ["--partitions", "8"] });
+        // Some of its tests run scripts up to their limit of work, or build lists that no message can hold.
+        var plan = new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
+        _cluster = await ProcessCluster.StartSharedAsync(1, plan);
     }
 
     public async ValueTask DisposeAsync()
