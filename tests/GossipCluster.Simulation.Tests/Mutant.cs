@@ -291,6 +291,9 @@ public enum Mutant
     /// <summary>Memory: a proposer lets any command use the reserve of full voters.</summary>
     GrowthUnlimited,
 
+    /// <summary>Memory: a full primary proposes although the others could decide without it.</summary>
+    FullNodeProposes,
+
     /// <summary>Memory: a replica without room drops items that a write has replaced, although it lacks the new ones.</summary>
     ReplacedIsRemoved,
 

@@ -117,6 +117,8 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
 
     public override bool UsesReserve => world.Mutant != Mutant.NoReserve;
 
+    public override bool SparesFullProposer => world.Mutant != Mutant.FullNodeProposes;
+
     public override bool LimitsGrowth => world.Mutant != Mutant.GrowthUnlimited;
 
     public override IReadOnlyList<int> RemovedOf(RemovedItems peer, IReadOnlyList<NamedItems> keys, DotSet clock) =>

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Simulation.Tests.Checks;
 
@@ -27,6 +28,7 @@ internal sealed class OneBadNodeRun : ISeededRun
     private readonly Story _story;
     private readonly SimNode _bad;
     private TimeSpan _faultAt;
+    private bool _lacksMemory;
 
     // During a split, the nodes that clients ask.
     private SimNode[]? _side;
@@ -64,6 +66,9 @@ internal sealed class OneBadNodeRun : ISeededRun
 
     private SimNode[] HealthyPrimaries => [.. Primaries.Select(World.Node).Where(node => node != _bad)];
 
+    private bool IsBadNodeNew =>
+        Primaries.Contains(_bad.Name) && !HealthyPrimaries[0].ReplicaOf(0).Voters.Groups[0].Configuration.Includes(_bad.Name);
+
     private IEnumerable<NodeName[]> PastPrimaries =>
         HealthyPrimaries.SelectMany(node => node.ReplicaOf(0).Voters.Groups[0].Past).Select(past => past.Nodes.ToArray());
 
@@ -71,7 +76,7 @@ internal sealed class OneBadNodeRun : ISeededRun
     {
         World.StartAll();
         if (!World.Plan.HasFounders) CheckServed();
-        Pick<Action>([() => _bad.Crash("dies"), () => _bad.DiskFault = DiskFault.IsSlow, FillDisk])();
+        Pick<Action>([() => _bad.Crash("dies"), () => _bad.DiskFault = DiskFault.IsSlow, FillDisk, FillMemory])();
         _faultAt = World.Now;
         if (World.Plan.HasFounders) foreach (var node in World.Nodes) node.LearnTypes();
         CheckServed();
@@ -89,6 +94,14 @@ internal sealed class OneBadNodeRun : ISeededRun
     {
         _bad.DiskFault = DiskFault.RefusesWrites;
         _bad.Do(shard => shard.SeeDisk(takesWrites: false, "The disk is full."));
+    }
+
+    private void FillMemory()
+    {
+        _lacksMemory = true;
+        var percent = Pick([88, 93, 97]);
+        World.Trace($"{_bad.Name} uses {percent} % of its memory");
+        _bad.Do(shard => shard.SeeMemory(new MemoryUse(percent * 1_000, LimitBytes: 100_000)));
     }
 
     private void Restart()
@@ -119,7 +132,8 @@ internal sealed class OneBadNodeRun : ISeededRun
     /// <summary>The voters of a limit are in both regions, so only decisions have a majority.</summary>
     private void ChangeHomeInCut()
     {
-        AwaitListOfRing();
+        if (!TryAwaitListOfRing()) return;
+
         _side = [.. World.Nodes.Where(node => World.RegionOf(node.Name) == _home)];
         _story.Split(_side);
         AddRing(Changed(Ring));
@@ -135,7 +149,8 @@ internal sealed class OneBadNodeRun : ISeededRun
     /// <summary>The copies of earlier changes end first. Otherwise no primary might have the data.</summary>
     private void ChangeRingWithSlowCopy()
     {
-        AwaitListOfRing();
+        if (!TryAwaitListOfRing()) return;
+
         var copies = World.Net.HoldCopies();
         ChangeRing();
         _story.Wait(1);
@@ -143,10 +158,12 @@ internal sealed class OneBadNodeRun : ISeededRun
         copies.Release();
     }
 
-    private void AwaitListOfRing()
+    /// <summary>False if the old voters must go on, because a new primary has no memory for its copy.</summary>
+    private bool TryAwaitListOfRing()
     {
         var hasEnded = World.AdvanceUntil(() => HasListOfRing() && !PastPrimaries.Any(), TimeSpan.FromSeconds(30));
-        Check.That(hasEnded, "the primaries do not become the voters");
+        Check.That(hasEnded || (_lacksMemory && IsBadNodeNew), "the primaries do not become the voters");
+        return hasEnded;
     }
 
     /// <summary>If the bad node is a new primary, a former one may vote in its place.</summary>

@@ -34,9 +34,13 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
 
     private bool IsIdle => _proposer.State.Phase is ProposerPhase.Idle;
 
-    /// <summary>A node with a slow disk leaves the decisions to the others. The last one takes them if no other may lead.</summary>
-    private bool GivesWay => hosted.HasSlowDisk
-        && (acceptors.Reachable.LastOrDefault() != _shard.Self || acceptors.Reachable.Any(node => parts.Voting.MayLead(hosted, node)));
+    /// <summary>A full node could not fetch the changes that votes report, so each of its rounds would wait until it times out.</summary>
+    private bool GivesWay => IsSpared(_shard.Self) || (hosted.HasSlowDisk && !IsLastResort);
+
+    /// <summary>The last node that is asked leads even with a slow disk, if no other may lead.</summary>
+    private bool IsLastResort => Candidates.LastOrDefault() == _shard.Self && !Candidates.Any(node => parts.Voting.MayLead(hosted, node));
+
+    private IEnumerable<NodeName> Candidates => acceptors.Reachable.Where(node => !IsSpared(node));
 
     private Ballots Ballots => hosted.Replica.Ballots;
 
@@ -132,6 +136,8 @@ internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, 
         _commands.ReportInDoubt();
         _drafter?.EndBatch();
     }
+
+    private bool IsSpared(NodeName node) => _shard.Rules.SparesFullProposer && parts.Room.IsSpared(hosted, node);
 
     /// <summary>A batch that may be chosen stays, because only this node can tell its clients.</summary>
     private void GiveWay()

@@ -179,7 +179,6 @@ internal sealed class RunningDecision(
         }
 
         if (OutOfReach() is { } unmet) Answer(unmet with { IsUnapplied = !MayBeApplied });
-        else if (Origin is not null && Shard.Memory.Refuses(Operation) && !Parts.Room.NeedsFull(Hosted)) Admit(RefusalReason.NotSynced);
         else Admit(Shard.Rules.MayBegin(Shard.Now, Origin?.BeginBy ?? EndsAt) ? null : RefusalReason.Busy);
     }
 

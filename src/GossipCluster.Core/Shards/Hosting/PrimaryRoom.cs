@@ -30,6 +30,9 @@ internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) :
     /// <summary>True if there is no majority without a full primary, because others are full or unreachable.</summary>
     public bool NeedsFull(HostedReplica hosted) => HasAnyFull && Needs(hosted, node => IsFull(hosted, node));
 
+    /// <summary>True if a primary is full, and a majority is reachable without full primaries.</summary>
+    public bool IsSpared(HostedReplica hosted, NodeName node) => HasAnyFull && IsFull(hosted, node) && !NeedsFull(hosted);
+
     /// <summary>True if there is no majority without a primary that has used its reserve.</summary>
     public bool NeedsExhausted(HostedReplica hosted) => HasAnyFull && Needs(hosted, node => IsExhausted(hosted, node));
 

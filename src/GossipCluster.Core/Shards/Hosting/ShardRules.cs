@@ -155,6 +155,9 @@ internal class ShardRules
     /// <summary>A full primary that a majority needs still votes, and fetches the changes that its vote depends on.</summary>
     public virtual bool UsesReserve => true;
 
+    /// <summary>A full primary that no majority needs leaves the decisions to the others.</summary>
+    public virtual bool SparesFullProposer => true;
+
     /// <summary>A proposer runs no command that would fill the reserve of the voters.</summary>
     public virtual bool LimitsGrowth => true;
 

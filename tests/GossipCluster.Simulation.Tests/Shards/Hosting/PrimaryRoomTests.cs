@@ -11,7 +11,8 @@ namespace GossipCluster.Simulation.Tests.Shards.Hosting;
 /// <summary>A partition whose primaries are full stops growing, and can still be read and emptied (docs/design.md#0062).</summary>
 public sealed class PrimaryRoomTests
 {
-    internal static readonly Mutant[] Mutants = [Mutant.FullMemoryUnannounced, Mutant.NoReserve, Mutant.GrowthUnlimited];
+    internal static readonly Mutant[] Mutants =
+        [Mutant.FullMemoryUnannounced, Mutant.NoReserve, Mutant.GrowthUnlimited, Mutant.FullNodeProposes];
 
     private const int Full = 88;
     private const int Exhausted = 93;
@@ -131,6 +132,38 @@ public sealed class PrimaryRoomTests
         var release = s.Run(s.A, "DEL");
 
         Assert.Equal([new RedisReply.Whole(1)], Assert.IsType<WriteReply.Written>(release.Reply).Replies);
+    }
+
+    [Theory]
+    [InlineData(Mutant.None, 0, true)]
+    [InlineData(Mutant.None, 1, true)]
+    [InlineData(Mutant.FullNodeProposes, 1, false)]
+    public void A_full_first_voter_that_is_behind_leaves_the_decisions_to_the_others(Mutant mutant, int client, bool isServed)
+    {
+        var s = Filled(mutant);
+        Use(s.A, Full);
+        s.Wait(.1);
+        Assert.True(Change(s, s.B, "RPUSH todo three", grows: true).IsAnswered);
+        var start = s.World.Now;
+
+        var release = Change(s, s.Member(client), "DEL lock");
+
+        Assert.Equal(isServed, release.IsAnswered && s.World.Now - start < TimeSpan.FromSeconds(1));
+    }
+
+    [Fact]
+    public void A_voter_with_a_slow_disk_leads_if_the_others_are_slow_or_full()
+    {
+        var s = Filled(Mutant.None);
+        Use(s.C, Full);
+        s.A.DiskFault = DiskFault.IsSlow;
+        s.B.DiskFault = DiskFault.IsSlow;
+
+        // The first decisions show that the disks are slow, and open a term.
+        for (var attempt = 0; attempt < 10; attempt++) Change(s, s.B, "RPUSH todo more", grows: true);
+
+        Assert.All([s.A, s.B], node => Assert.True(node.Shard.Parts.Replicas.All.Single().HasSlowDisk));
+        Assert.Equal(["holder"], new BucketCall(s.World, "GET lock").SendTo(s.B).Await().Seen);
     }
 
     private static Story Filled(Mutant mutant)
