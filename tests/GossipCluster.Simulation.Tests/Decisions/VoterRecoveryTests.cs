@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 
@@ -30,6 +31,28 @@ public sealed class VoterRecoveryTests
 
         Assert.True(world.AdvanceUntil(() => ConfigurationAt(restarted).Number > before, TimeSpan.FromSeconds(3)));
         Assert.Equal(loser.ReplicaOf(0).Voters.Disk, ConfigurationAt(restarted).DiskOf(loser.Name));
+    }
+
+    [Fact]
+    public void A_restarted_voter_does_not_wait_for_changes_that_the_old_copy_of_a_disk_lacks()
+    {
+        var s = new Story(change: plan => plan with { Nodes = 3 });
+        s.C.Backup = s.C.Disk.Copy();
+        s.C.Backup.IsKnownAsOldCopy = true;
+        var held = s.World.Net.Hold(message => message.Content is PeerMessage && message.From == s.C.Name);
+        s.Run(s.C, "SET lost", Deciding.Never, new WriteQuorum(N: 3, W: 1, Dw: 1, Pw: 0, NodeConfirms: 0));
+        s.A.Crash("is killed");
+        s.A.Start();
+        s.Wait(.5);
+        s.World.Restore(s.C);
+        held.Close();
+        s.C.Start();
+        s.Wait(2);
+        Assert.False(Votes(s.A));
+
+        s.Begin(s.A, "GET");
+
+        Assert.True(Votes(s.A));
     }
 
     [Fact]

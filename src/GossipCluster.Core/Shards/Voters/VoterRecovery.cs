@@ -33,7 +33,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
     };
 
     private readonly ShardContext _shard = replica.Shard;
-    private readonly List<VotingRecord> _records = [];
+    private readonly Dictionary<NodeName, VotingRecord> _records = [];
     private readonly List<Voter> _reporters = [];
     private Round? _round;
     private ulong _call;
@@ -53,7 +53,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
 
     /// <summary>The records that this node must report beside its own, because it has not adopted them. Null if unknown.</summary>
     /// <remarks>A former primary runs no syncs, so it may never adopt them.</remarks>
-    public VotingRecord[]? Owed => IsDone ? [] : IsCurrent && _round is { IsWon: true } ? [.. _records] : null;
+    public VotingRecord[]? Owed => IsDone ? [] : IsCurrent && _round is { IsWon: true } ? [.. _records.Values] : null;
 
     private bool IsCurrent => _changeCount == replica.ChangeCount;
 
@@ -68,7 +68,11 @@ internal sealed class VoterRecovery(VoterReplica replica)
 
         _pullAt = _shard.Now + _pullPause;
         _pullPause = 2 * _pullPause < PullPauseMax ? 2 * _pullPause : PullPauseMax;
-        foreach (var peer in round.Answered) replica.Hosted.Pull(peer);
+        foreach (var peer in round.Answered)
+        {
+            replica.Hosted.Pull(peer);
+            if (!replica.Hosted.HasAll(_records[peer].Clock) && replica.Backlogs.MayRepeat(peer)) Ask(peer);
+        }
     }
 
     public void Continue()
@@ -80,7 +84,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
         Invariant.Require(_records.Count == round.Answered.Count(), "a recovery keeps the record of each voter that has answered");
 
         // While a successor is being chosen, this node may have voted in it already, and forgotten that.
-        _hasAdopted = round.IsWon && replica.TryAdopt(VotingRecord.Join(_records));
+        _hasAdopted = round.IsWon && replica.TryAdopt(VotingRecord.Join([.. _records.Values]));
         if (_hasAdopted) _isComplete = !replica.State.Groups.Any(group => group.IsSealed);
         else _isComplete = replica.Rules.TrustsDisk(IsPeerAway(round));
 
@@ -91,9 +95,16 @@ internal sealed class VoterRecovery(VoterReplica replica)
     public void Receive(NodeName from, VotersReply reply)
     {
         if (IsDone || reply.Call != _call || reply.Record is not { } record) return;
+        if (_records.TryGetValue(from, out var earlier))
+        {
+            // The voter has restarted on an old copy of its disk, so the changes of its earlier record may never arrive.
+            if (!record.Clock.Dominates(earlier.Clock)) _records[from] = record;
+            return;
+        }
+
         if (_round?.Receive(from, record.Clock) != true) return;
 
-        _records.Add(record);
+        _records.Add(from, record);
         if (reply.State.Disk != 0) _reporters.Add(new Voter(from, reply.State.Disk));
     }
 
@@ -126,6 +137,8 @@ internal sealed class VoterRecovery(VoterReplica replica)
         _call = _shard.NextNumber();
         var peers = views.SelectMany(view => view.Configuration.Names).Distinct().Where(node => node != _shard.Self);
         var terms = Terms with { MayRepeat = replica.Backlogs.MayRepeat };
-        _round = new Round(_shard, peers, terms, node => replica.Send(node, new VotersRequest(_call, replica.State, WantedRecord.Own)));
+        _round = new Round(_shard, peers, terms, Ask);
     }
+
+    private void Ask(NodeName node) => replica.Send(node, new VotersRequest(_call, replica.State, WantedRecord.Own));
 }
