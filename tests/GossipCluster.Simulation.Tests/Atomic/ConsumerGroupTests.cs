@@ -20,7 +20,7 @@ public sealed class ConsumerGroupTests
 
     [Theory]
     [InlineData(DecidingMutant.NoReceipts, DecidingRun.Noticed, 0)]
-    [InlineData(DecidingMutant.NoCatchUp, GroupClients.Twice, 9)]
+    [InlineData(DecidingMutant.NoCatchUp, GroupClients.Twice, 280)]
     public void Consumers_notice_a_broken_rule(DecidingMutant mutant, string sign, int known) =>
         Seeds.AssertAny(known, seed => Seeds.Shows(new DecidingRun(seed, GroupClients.Of, mutant), sign));
 

@@ -8,8 +8,8 @@ public sealed class DecidingTests
     /// <summary>For each mutant without a story, a seed that detects it.</summary>
     private static readonly Dictionary<DecidingMutant, int> KnownSeeds = new()
     {
-        [DecidingMutant.NoCatchUp] = 46,
-        [DecidingMutant.PromiseIgnored] = 396,
+        [DecidingMutant.NoCatchUp] = 105,
+        [DecidingMutant.PromiseIgnored] = 580,
     };
 
     public static TheoryData<DecidingMutant> Mutants =>
