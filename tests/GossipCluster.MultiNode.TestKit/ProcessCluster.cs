@@ -18,6 +18,7 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     private readonly List<ClusterNode> _nodes;
     private readonly List<ClusterTurn> _turns = [];
     private ClusterUsage? _usage;
+    private bool _hasFormed;
 
     private ProcessCluster(string folder, string? binary, ClusterPlan plan, List<ClusterNode> nodes)
     {
@@ -105,10 +106,11 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     /// <summary>Stops all nodes in order, at the same time.</summary>
     public Task StopAsync() => Task.WhenAll(_nodes.Where(node => node.IsRunning).Select(node => node.StopAsync()));
 
-    /// <summary>For <see cref="WarmUp"/>, which uses the turn of the test that waits for it.</summary>
+    /// <summary>For <see cref="WarmUp"/>, which uses the turn of the test that waits for it, and needs no voters.</summary>
     internal static ProcessCluster StartCold(int nodes, ClusterPlan plan)
     {
         var cluster = Prepare(nodes, plan, binary: null);
+        cluster._hasFormed = true;
         foreach (var node in cluster) node.Start();
         return cluster;
     }
@@ -159,6 +161,7 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
     }
 
     /// <summary>Waits until all nodes are ready and reach each other.</summary>
+    /// <remarks>The first call also waits for the end of the <see cref="Formation"/>.</remarks>
     public async Task WaitRingCompleteAsync(TimeSpan within, CancellationToken cancel = default)
     {
         var deadline = DateTimeOffset.UtcNow + within;
@@ -175,6 +178,11 @@ public sealed class ProcessCluster : IReadOnlyList<ClusterNode>, IAsyncDisposabl
                 Left(),
                 cancel);
         }
+
+        if (_hasFormed || _binary is not null) return;
+
+        foreach (var node in _nodes) await Formation.WaitOverAsync(node, Left(), cancel);
+        _hasFormed = true;
 
         TimeSpan Left() => deadline - DateTimeOffset.UtcNow;
     }
