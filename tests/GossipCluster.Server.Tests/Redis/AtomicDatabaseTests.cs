@@ -84,15 +84,6 @@ public sealed class AtomicDatabaseTests(RedisNode node)
     }
 
     [Fact]
-    public async Task A_transaction_whose_scripts_compute_too_much_changes_nothing()
-    {
-        using var client = await node.EmptyAtomicAsync();
-        var scripts = string.Join("; ", Enumerable.Repeat("EVAL for\vi=1,2e7\vdo\vend 0", 40));
-
-        Assert.Matches("QUEUED; -.*more than \\d+ bytes.*; :0$", await client.RunAsync($"MULTI; SET a 1; {scripts}; EXEC; DBSIZE"));
-    }
-
-    [Fact]
     public async Task A_write_over_HTTP_aborts_a_transaction_that_watches_its_key()
     {
         using var client = await node.EmptyAtomicAsync();

@@ -3,9 +3,8 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Node.Tests.Redis;
 
-/// <summary>Queues that have grown long.</summary>
-[Collection(RedisNodeTests.Name)]
-public sealed class BacklogTests(RedisNode node)
+/// <summary>Queues that have grown long, and scripts that compute up to their limit.</summary>
+public sealed class BacklogTests(PatientRedisNode node) : IClassFixture<PatientRedisNode>
 {
     private const string Fill =
         "for i = ARGV[1] + 1, ARGV[1] + 1000 do redis.call('HSET', 'job:' .. i, 'data', '{}') redis.call('LPUSH', 'waiting', i) end";
@@ -41,6 +40,15 @@ public sealed class BacklogTests(RedisNode node)
 
         Assert.EndsWith("Nothing was changed.", reply, StringComparison.Ordinal);
         Assert.Equal("1", await client.RunAsync("GET k"));
+    }
+
+    [Fact]
+    public async Task A_transaction_whose_scripts_compute_too_much_changes_nothing()
+    {
+        using var client = await node.EmptyAtomicAsync();
+        var scripts = string.Join("; ", Enumerable.Repeat("EVAL for\vi=1,2e7\vdo\vend 0", 40));
+
+        Assert.Matches("QUEUED; -.*more than \\d+ bytes.*; :0$", await client.RunAsync($"MULTI; SET a 1; {scripts}; EXEC; DBSIZE"));
     }
 
     [Theory]

@@ -4,13 +4,15 @@ namespace GossipCluster.Node.Tests.Redis;
 
 /// <summary>One node that serves Redis clients. The tests that share it run one after another.</summary>
 [Slow]
-public sealed class RedisNode : IAsyncLifetime
+public class RedisNode : IAsyncLifetime
 {
     private ProcessCluster? _cluster;
 
     public ClusterNode Node => _cluster![0];
 
     public int Port => Node.RedisPort;
+
+    protected virtual ClusterPlan Plan => new() { Redis = true, Extra = ["--partitions", "8"] };
 
     /// <summary>Connects to an empty database.</summary>
     public async Task<RedisClient> EmptyAsync()
@@ -32,17 +34,20 @@ public sealed class RedisNode : IAsyncLifetime
     public static async Task<string?> InfoAsync(RedisClient client, string field) =>
         (await client.RunAsync("INFO")).Split("\r\n").Select(line => line.Split(':')).FirstOrDefault(line => line[0] == field)?[1];
 
-    public async ValueTask InitializeAsync()
-    {
-        // Some of its tests run scripts up to their limit of work, or build lists that no message can hold.
-        var plan = new ClusterPlan { Redis = true, IsPatient = true, Extra = ["--partitions", "8"] };
-        _cluster = await ProcessCluster.StartSharedAsync(1, plan);
-    }
+    public async ValueTask InitializeAsync() => _cluster = await ProcessCluster.StartSharedAsync(1, Plan);
 
     public async ValueTask DisposeAsync()
     {
         if (_cluster is not null) await _cluster.DisposeAsync();
+        GC.SuppressFinalize(this);
     }
+}
+
+/// <summary>A node for requests that compute for seconds, or move many megabytes.</summary>
+[Slow]
+public sealed class PatientRedisNode : RedisNode
+{
+    protected override ClusterPlan Plan => base.Plan with { IsPatient = true };
 }
 
 [CollectionDefinition(Name)]
