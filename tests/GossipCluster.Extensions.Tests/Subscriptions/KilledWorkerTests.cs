@@ -20,6 +20,7 @@ public sealed class KilledWorkerTests : ApplicationTest
 
     private readonly List<string> _mistakes = [];
     private SubscriptionRules _rules = SubscriptionRules.Default;
+    private bool _areOnlyWatchesSteps;
 
     [Theory]
     [InlineData(true)]
@@ -51,6 +52,9 @@ public sealed class KilledWorkerTests : ApplicationTest
         // With a missed creation or delete, its backlog would never end, and only a timeout would show that.
         if (mutant == SubscriptionMutant.ScanBeforeWatch) _histories = ["aab", "aba"];
 
+        // Its second watch runs beside the other steps. Their order varies, so a count of all steps could skip that watch.
+        _areOnlyWatchesSteps = mutant == SubscriptionMutant.ScanBeforeWatch;
+
         var step = 1;
         while (_mistakes.Count == 0 && await RunAsync(step, isKilledThere)) step++;
 
@@ -71,7 +75,9 @@ public sealed class KilledWorkerTests : ApplicationTest
         {
             // The reads of the pages are all alike, so they are no steps.
             var body = request.Content is null ? string.Empty : await request.Content.ReadAsStringAsync(Cancel);
-            await trap.PassAsync(isStep: !body.StartsWith("""{"operations":[{"key":"page-""", StringComparison.Ordinal));
+            var isPage = body.StartsWith("""{"operations":[{"key":"page-""", StringComparison.Ordinal);
+            var isWatch = request.RequestUri!.AbsolutePath.EndsWith("/watch", StringComparison.Ordinal);
+            await trap.PassAsync(isStep: _areOnlyWatchesSteps ? isWatch : !isPage);
             return null;
         });
         await using (var victim = await Subscriber.StartAsync<Note>(client, HandleAsync, Type, bucket, _rules))
@@ -91,9 +97,9 @@ public sealed class KilledWorkerTests : ApplicationTest
 
         async Task HandleAsync(ChangedDocument<Note> changed)
         {
-            await trap.PassAsync(isStep: true);
+            await trap.PassAsync(isStep: !_areOnlyWatchesSteps);
             await mirror.HandleAsync(changed);
-            await trap.PassAsync(isStep: true);
+            await trap.PassAsync(isStep: !_areOnlyWatchesSteps);
         }
     }
 
