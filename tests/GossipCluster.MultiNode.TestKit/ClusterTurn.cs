@@ -51,7 +51,7 @@ public sealed class ClusterTurn : IDisposable
     /// <summary>Waits for the permits of nodes that the test starts as processes. End them before you dispose the turn.</summary>
     public static ClusterTurn ForProcesses(int count) => Take(count * ForProcess);
 
-    /// <summary>Waits for the permits of a compiler, which keeps a processor busy.</summary>
+    /// <summary>Waits for the permits of a compiler or an emulator, which keeps a processor busy.</summary>
     public static ClusterTurn ForCompiler() => Take(PermitsOfProcessor);
 
     /// <summary>Waits for permits. A test that needs more than there are gets all.</summary>

@@ -1,5 +1,5 @@
 using Xunit.Sdk;
 using Xunit.v3;
 
-// The tests start processes. In parallel, they would slow each other down.
-[assembly: Parallelization(Mode = ParallelMode.None)]
+// The tests of the chart mostly wait for probes and timers, so several run in parallel. ClusterTurn limits the load.
+[assembly: Parallelization(Mode = ParallelMode.All, MaxThreads = 4)]

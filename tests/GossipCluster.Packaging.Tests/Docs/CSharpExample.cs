@@ -36,7 +36,7 @@ internal static class CSharpExample
     }
 
     /// <summary>Writes the program of a block over the last of that name. Returns the arguments of <c>dotnet</c> that run it.</summary>
-    public static string[] Build(Page page, string block, string name = "Example")
+    public static string[] Build(Page page, string block, string name)
     {
         // The program must be beside the tests to use their libraries.
         var tests = typeof(CSharpExample).Assembly.Location;

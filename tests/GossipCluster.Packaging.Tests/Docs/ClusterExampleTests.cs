@@ -78,7 +78,7 @@ public sealed class ClusterExampleTests
             var program = ShellExample.ForTest(block, cluster);
             var printing = program.Split('\n').Where(line => line.Contains("Console.WriteLine", StringComparison.Ordinal));
 
-            var output = await Command.SucceedAsync(["dotnet", .. CSharpExample.Build(page, program)]);
+            var output = await Command.SucceedAsync(["dotnet", .. CSharpExample.Build(page, program, "recipe")]);
 
             Assert.Equal(printing.Select(line => line.Split("// ")[1]), output.TrimEnd().Split('\n'));
         }
@@ -98,7 +98,7 @@ public sealed class ClusterExampleTests
         var folder = Directory.CreateTempSubdirectory("gossip-example-");
         string[] arguments =
         [
-            .. CSharpExample.Build(page, page.BlocksIn("csharp").Single()),
+            .. CSharpExample.Build(page, page.BlocksIn("csharp").Single(), "rate-limit"),
             $"--urls={UrlOf(ports.First)}", $"--ConnectionStrings:store={UrlOf(cluster.HttpPort)}", "--Logging:LogLevel:Default=Error",
         ];
         using var application = Platform.Start(new ProcessStartInfo("dotnet", arguments) { WorkingDirectory = folder.FullName });

@@ -51,7 +51,7 @@ public abstract class PlatformTest : IAsyncDisposable
     private protected async Task<Machine> InstallAsync(string rid)
     {
         var machine = new Machine(rid, Folder, await Prepared.UnpackAsync(rid, Folder));
-        _turn ??= ClusterTurn.Take(ClusterTurn.All);
+        _turn ??= ClusterTurn.ForCompiler();
         _machines.Add(machine);
         await machine.BootAsync();
         return machine;
