@@ -78,6 +78,8 @@ public sealed class ShopOutboxTests : IDisposable
             var output = await log;
             TestContext.Current.TestOutputHelper?.WriteLine(output);
         }
+
+        NodeFailures.AssertNoneIn(await log);
     }
 
     /// <summary>A checkout without an answer may have happened, so it is repeated until the cart is empty.</summary>

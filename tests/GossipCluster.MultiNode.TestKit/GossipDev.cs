@@ -83,6 +83,6 @@ public sealed class GossipDev : IAsyncDisposable
         _turn.Dispose();
 
         Assert.DoesNotContain("stopped by itself", events, StringComparison.Ordinal);
-        Assert.All(logs, log => Assert.Null(NodeFailures.FirstIn(log)));
+        Assert.All(logs, NodeFailures.AssertNoneIn);
     }
 }

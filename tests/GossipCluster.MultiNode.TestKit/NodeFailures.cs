@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Xunit;
 
 namespace GossipCluster.MultiNode.TestKit;
 
@@ -15,6 +16,12 @@ public static partial class NodeFailures
 
         var start = log.LastIndexOf('\n', failure.Index) + 1;
         return string.Join('\n', log[start..].Split('\n', LinesShown + 1).Take(LinesShown));
+    }
+
+    /// <summary>For a node that <see cref="ProcessCluster"/> does not run.</summary>
+    public static void AssertNoneIn(string log)
+    {
+        if (FirstIn(log) is { } failure) Assert.Fail($"A part of a node failed:\n{failure}");
     }
 
     [GeneratedRegex(

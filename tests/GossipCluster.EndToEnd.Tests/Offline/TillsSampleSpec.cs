@@ -47,6 +47,7 @@ public sealed class TillsSampleSpec : ClusterTest
 
     protected override async ValueTask CleanUpAsync()
     {
+        List<string> logs = [];
         foreach (var process in _processes)
         {
             process.Kill(entireProcessTree: true);
@@ -56,6 +57,7 @@ public sealed class TillsSampleSpec : ClusterTest
             {
                 var text = await output.ReadToEndAsync(CancellationToken.None).WaitAsync(Patience, CancellationToken.None);
                 TestContext.Current.TestOutputHelper?.WriteLine(text);
+                logs.Add(text);
             }
 
             process.Dispose();
@@ -64,6 +66,7 @@ public sealed class TillsSampleSpec : ClusterTest
         _http.Dispose();
         _ports.Dispose();
         _folder.Delete(recursive: true);
+        logs.ForEach(NodeFailures.AssertNoneIn);
     }
 
     private static async Task<Process> FindAsync(string name, Process sample)

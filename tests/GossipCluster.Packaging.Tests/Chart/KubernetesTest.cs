@@ -16,6 +16,9 @@ public abstract class KubernetesTest
 
     private const int PodsMax = 8;
 
+    // A control plane and its pods keep a processor busy for a third of the time.
+    private const int Permits = 4;
+
     private protected static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     private protected ControlPlane Plane { get; private set; } = null!;
@@ -124,7 +127,7 @@ public abstract class KubernetesTest
         KubernetesTools.Require("kube-apiserver");
         NamespaceNetwork.Require();
 
-        using var turn = ClusterTurn.ForProcesses(5);
+        using var turn = ClusterTurn.Take(Permits);
         var folder = Directory.CreateTempSubdirectory("gossip-kubernetes-");
         try
         {
@@ -150,6 +153,7 @@ public abstract class KubernetesTest
         await kubelet.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!first.IsCompletedSuccessfully) await ShowLogsAsync();
         await first;
+        foreach (var worker in Pods.Workers) NodeFailures.AssertNoneIn(string.Join('\n', worker.Log));
     }
 
     private async Task ShowLogsAsync()

@@ -33,6 +33,8 @@ internal sealed class Container : IAsyncDisposable
     /// <summary>The output since the first start.</summary>
     public string Output => string.Join('\n', _output);
 
+    public bool IsRunning => _process is { HasExited: false };
+
     private string Address => _addresses[Name];
 
     /// <summary>Switches to that user if the tests run as root.</summary>

@@ -77,6 +77,8 @@ public sealed class ImageTests : IAsyncLifetime
         Assert.True(code == 0, said);
         Assert.Equal(0, await _containers[2].StopAsync(TimeSpan.FromSeconds(60)));
         Assert.Contains("\"value\":5", await _http.GetStringAsync($"{_containers[0].Url}/types/counters/buckets/b/datatypes/k", Cancel), StringComparison.Ordinal);
+        Assert.Equal([true, true, false], _containers.Select(container => container.IsRunning));
+        foreach (var container in _containers) NodeFailures.AssertNoneIn(container.Output);
     }
 
     public async ValueTask DisposeAsync()

@@ -117,6 +117,8 @@ public sealed class ShopTests : ClusterTest
             launcher.Kill(entireProcessTree: true);
             TestContext.Current.TestOutputHelper?.WriteLine(await log);
         }
+
+        NodeFailures.AssertNoneIn(await log);
     }
 
     /// <summary>What is done through one instance shows on the other.</summary>

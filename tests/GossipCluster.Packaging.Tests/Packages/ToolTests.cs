@@ -31,6 +31,9 @@ public sealed class ToolTests : IDisposable
 
         using var turn = ClusterTurn.ForProcesses(3);
         await RunClusterAsync();
+        var logs = Directory.GetFiles(Path.Combine(_folder, "dev"), "n*.log", SearchOption.AllDirectories);
+        Assert.Equal(3, logs.Length);
+        foreach (var log in logs) NodeFailures.AssertNoneIn(await File.ReadAllTextAsync(log, Cancel));
         await RunUnitAsync();
     }
 
@@ -112,12 +115,14 @@ public sealed class ToolTests : IDisposable
         await File.WriteAllTextAsync(Path.Combine(_folder, "node.conf"), settings, Cancel);
         var line = Unit.ReplaceLineEndings("\n").Split($"ExecStart={Installed} ")[1].Split('\n')[0];
 
+        var log = Task.FromResult(string.Empty);
         await RunAsync([.. line.Split(' ').Select(word => Path.GetFileName(word))], async node =>
         {
-            _ = node.StandardOutput.ReadToEndAsync(Cancel);
+            log = node.StandardOutput.ReadToEndAsync(Cancel);
             string[] status = [Gossip, "cluster", "status", "--node", Node];
             await Eventually.EqualAsync(0, async _ => (await Command.RunAsync(status, _folder)).Code, Patience, Cancel);
         });
+        NodeFailures.AssertNoneIn(await log);
     }
 
     /// <summary>Runs the tool while <paramref name="use"/> works. Then it must stop cleanly.</summary>

@@ -75,6 +75,7 @@ internal sealed class RunningProgram : IAsyncDisposable
         await Task.WhenAll(_process.WaitForExitAsync(), _reading, _errors).WaitAsync(Patience);
         TestContext.Current.TestOutputHelper?.WriteLine($"$ {string.Join(' ', _process.StartInfo.ArgumentList)}\n{Output}{await _errors}");
         _process.Dispose();
+        NodeFailures.AssertNoneIn(Output + await _errors);
     }
 
     private async Task ReadOutputAsync()
