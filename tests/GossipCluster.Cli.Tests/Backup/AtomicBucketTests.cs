@@ -103,7 +103,8 @@ public sealed class AtomicBucketTests : ClusterTest
         await cluster[2].KillAsync();
 
         using var export = new GossipProcess(["export", "redis-atomic", "16"], ("GOSSIPCLUSTER_NODE", cluster[0].Url.AbsoluteUri));
-        Assert.Contains("A snapshot needs a majority", (await export.EndAsync(Cancel)).Errors, StringComparison.Ordinal);
+        var errors = (await export.EndAsync(Cancel)).Errors;
+        Assert.True(errors.Contains("A snapshot needs a majority", StringComparison.Ordinal), errors);
 
         using var create = new GossipProcess(["backup", "create", backup], ("GOSSIPCLUSTER_NODE", cluster[0].Url.AbsoluteUri));
         var created = await create.EndAsync(Cancel);

@@ -112,6 +112,7 @@ internal sealed class Divergence(
         var isPrimary = hosted.Protocol.IsPrimary;
         return new ReplicaEntropy(hosted.Address.N, hosted.Address.Partition, isPrimary, hosted.Protocol.Role.HasSynced)
         {
+            IsUpToDate = hosted.Protocol.Role.IsUpToDate,
             IsVoter = voting.VotesOnAll(hosted),
             Keys = replica.KeyCount,
             Bytes = replica.HeldBytes,

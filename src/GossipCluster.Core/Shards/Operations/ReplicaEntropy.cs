@@ -9,6 +9,9 @@ namespace GossipCluster.Core.Shards.Operations;
 /// <param name="HasSynced">True if it has everything that the partition had when this node became a primary.</param>
 public sealed record ReplicaEntropy(int N, int Partition, bool IsPrimary, bool HasSynced)
 {
+    /// <summary>True if it also has what the other members held then, so that it may answer for the partition alone.</summary>
+    public bool IsUpToDate { get; init; }
+
     /// <summary>True if it can vote on decisions.</summary>
     public bool IsVoter { get; init; }
 

@@ -15,8 +15,11 @@ public static class PeerMessageWire
     private static readonly Form<RequestNumber> Request = Fields(
         Fixed64, Long, (incarnation, number) => new RequestNumber(incarnation, number), request => (request.Incarnation, request.Number));
 
+    // A node that has no ring yet has the version -1, which a varint cannot hold. Versions are hashes, so 0 is that of no ring either.
+    private static readonly Form<long> RingVersion = Long.As(version => version, version => Math.Max(0, version));
+
     private static readonly Form<Stamp> Stamp = Fields(
-        DotSet.Form, Long, Flag, Flag, Flag, Flag,
+        DotSet.Form, RingVersion, Flag, Flag, Flag, Flag,
         (clock, ring, isPrimary, hasSynced, isUpToDate, isRingConfirmed) => new Stamp(clock, ring, isPrimary, hasSynced, isUpToDate, isRingConfirmed),
         stamp => (stamp.Clock, stamp.RingVersion, stamp.IsPrimary, stamp.HasSynced, stamp.IsUpToDate, stamp.IsRingConfirmed));
 

@@ -164,6 +164,7 @@ internal static class RepairEndpoints
         replica.Partition,
         Primary = replica.IsPrimary,
         Synced = replica.HasSynced,
+        UpToDate = replica.IsUpToDate,
         Voter = replica.IsVoter,
         replica.Keys,
         replica.Bytes,

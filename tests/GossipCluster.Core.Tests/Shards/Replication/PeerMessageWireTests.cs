@@ -33,6 +33,15 @@ public sealed class PeerMessageWireTests
     ];
 
     [Fact]
+    public void The_answer_of_a_replica_without_a_ring_can_be_read()
+    {
+        var answer = new PeerMessage.SyncPart(new RequestNumber(1, 2), [], true, Stamp with { RingVersion = -1 });
+
+        Assert.True(PeerMessageWire.TryRead(Bytes(answer), out var read, out var error), error.ToString());
+        Assert.Equal(0, Assert.IsType<PeerMessage.SyncPart>(read).Stamp.RingVersion);
+    }
+
+    [Fact]
     public void Every_message_survives_a_round_trip()
     {
         foreach (var message in Messages)
