@@ -102,7 +102,7 @@ public sealed partial class OfflineBucket
     }
 
     /// <summary>Lets the sync go on after a <see cref="OfflineStatus.Reset"/>. It then saves and replaces the local documents.</summary>
-    /// <remarks>After <see cref="ResetCause.MarkLost"/>, all waiting changes become uncertain. Without a reset, nothing happens.</remarks>
+    /// <remarks>Waiting changes become uncertain, except after a restore of the bucket. Without a reset, nothing happens.</remarks>
     public async Task AcceptResetAsync(CancellationToken cancel = default)
     {
         await Task.Run(() => Report(Copy.Use(rules => rules.AcceptReset())), cancel).ConfigureAwait(false);

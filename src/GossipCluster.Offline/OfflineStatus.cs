@@ -6,11 +6,14 @@ public enum ResetCause
     /// <summary>The bucket is the one that the file knows.</summary>
     None,
 
-    /// <summary>The bucket does not know this device: it was forgotten, another user has signed in, or the cluster was replaced.</summary>
+    /// <summary>The bucket does not know this device: it was forgotten, or the cluster was replaced.</summary>
     MarkLost,
 
     /// <summary>A backup was restored into the bucket, so the device may have newer documents than the cluster.</summary>
     BucketRestored,
+
+    /// <summary>The file belongs to another user than the one who is signed in. The sync goes on when that user signs in again.</summary>
+    OtherUser,
 }
 
 /// <summary>The state of one bucket on a device.</summary>

@@ -51,6 +51,15 @@ public static class Platform
         return path;
     }
 
+    /// <summary>The path of the system's SQLite library.</summary>
+    public static string RequireSystemSqlite()
+    {
+        string[] folders = ["/usr/lib/x86_64-linux-gnu", "/usr/lib/aarch64-linux-gnu", "/usr/lib64", "/usr/lib"];
+        var path = folders.Select(folder => $"{folder}/libsqlite3.so.0").FirstOrDefault(File.Exists);
+        Assert.SkipWhen(path is null, "This test needs libsqlite3.so.0 on Linux (apt-get install libsqlite3-0), which is not installed.");
+        return path;
+    }
+
     /// <summary>The folder of Debian's newest PostgreSQL.</summary>
     public static string RequirePostgres()
     {

@@ -8,7 +8,14 @@ using GossipCluster.TestDevice;
 var (task, folder) = (args[0], args[1]);
 using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new Uri(args[2]) };
 var options = new OfflineOptions { JsonContext = DeviceJson.Default, SyncsInBackground = task == "sell" };
-await (task switch { "sell" => SellOnAsync(), "fill" => FillAsync(), "rekey" => ChangeKeysAsync(), _ => TourAsync() });
+await (task switch
+{
+    "once" => SellOnceAsync(),
+    "sell" => SellOnAsync(),
+    "fill" => FillAsync(),
+    "rekey" => ChangeKeysAsync(),
+    _ => TourAsync(),
+});
 
 Task<OfflineCopy> OpenAsync() => OfflineCopy.OpenAsync(Path.Combine(folder, "till.db"), http, options);
 
@@ -33,12 +40,18 @@ static async Task SellAsync(OfflineBucket shop, int count)
     }
 }
 
+async Task SellOnceAsync()
+{
+    await using var copy = await OpenEncryptedAsync("a", previous: "b");
+    await SellAsync(copy.Bucket("shop"), count: 1);
+}
+
 async Task SellOnAsync()
 {
     await using var copy = await OpenAsync();
     await copy.Bucket("shop").SyncAsync();
 
-    // On Unix, this drops the locks that SQLite holds.
+    // On Unix, this would drop the locks of SQLite itself.
     File.Copy(Path.Combine(folder, "till.db"), Path.Combine(folder, "copied.db"), overwrite: true);
     await SellAsync(copy.Bucket("shop"), count: 10_000);
 }

@@ -31,6 +31,7 @@ internal sealed partial class EmbeddedNode : IApplicationNode, IAsyncDisposable,
     {
         (_options, _application, _loggers, _log) = (options.Value, application, loggers, loggers.CreateLogger("GossipCluster.Node"));
         Client = InProcessHandler.ClientOf(() => new SpellingHandler(new InProcessHandler(ServeAsync)), TimeProvider.System);
+        Client.Stopping = application.ApplicationStopping;
     }
 
     public GossipClusterClient Client { get; }
@@ -66,6 +67,7 @@ internal sealed partial class EmbeddedNode : IApplicationNode, IAsyncDisposable,
         if (settings is null || errors.Count > 0)
             throw new OptionsValidationException(Options.DefaultName, typeof(GossipClusterOptions), errors.Select(SettingSpelling.Of));
 
+        Offline.Storage.NativeSqlite.Load("e_sqlite3");
         StartHistory.Add(settings.Options.Data, DateTimeOffset.UtcNow);
         RequestDelegate? api = null;
         _host = NodeHost.Build(settings, _exit, new Embedder(_loggers, pipeline => api = pipeline));

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Net;
+using System.Security.Cryptography;
 using System.Text;
 using GossipCluster.Client;
 using GossipCluster.Client.Devices;
@@ -85,6 +86,9 @@ internal sealed partial class OfflineEndpoint
     {
         if (_options.UserName(http) is not { Length: > 0 } user) return DeviceProblem.NotSignedIn;
         if (!IsName(user, UserBytesMax)) return DeviceProblem.BadUser;
+
+        // With this, a device can tell another user from a cluster that has lost its mark.
+        http.Response.Headers["GossipCluster-User"] = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)), 0, 8);
         if (_limits.Enter(user, out var place) is { } tooMany) return tooMany;
         try
         {

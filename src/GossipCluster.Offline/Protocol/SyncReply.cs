@@ -14,6 +14,9 @@ internal sealed record SyncReply(ulong Mark, long Revision, long Epoch, Outcomes
     /// <summary>True if the web application wants reports of failed changes, and has taken those of the request.</summary>
     public bool TakesReports { get; init; }
 
+    /// <summary>Stands for the user who was signed in. Null from an endpoint of version 0.6.</summary>
+    public string? User { get; init; }
+
     /// <summary>False for the reply to another request, such as one that a proxy has cached.</summary>
     public bool Answers(SyncRequest request)
     {

@@ -18,12 +18,15 @@ internal sealed partial class BucketCopy
         if (ReferenceEquals(request, _newest)) NoteReset(cause);
     }
 
+    /// <summary>True if the file is known to have synced for another user than this one.</summary>
+    public bool IsOfOtherUserThan(string? user) => user is not null && State.User is not null && State.User != user;
+
     /// <summary>Lets the next sync save and overwrite the confirmed documents.</summary>
     public Received AcceptReset()
     {
         if (Reset == ResetCause.None) return Received.Nothing;
 
-        var isLost = Reset == ResetCause.MarkLost;
+        var isLost = Reset is ResetCause.MarkLost or ResetCause.OtherUser;
         var state = isLost
             ? BucketState.New with { Start = State.Start, LastSync = State.LastSync, Age = State.Age, SendsReports = State.SendsReports }
             : State with { Epoch = null };

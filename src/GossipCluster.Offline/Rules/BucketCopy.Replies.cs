@@ -54,6 +54,7 @@ internal sealed partial class BucketCopy
         {
             Mark = reply.Mark, Revision = reply.Revision, Epoch = reply.Epoch, UnkeptRevision = State.UnkeptRevision ?? State.Revision,
         };
+        if (reply.User is not null) state = state with { User = reply.User };
         if (request.Version == 2) state = state with { NeedsVersion2 = true, Era = reply.Era, Origin = reply.Origin };
         if (reply.Outcomes is not { } known) return state;
 

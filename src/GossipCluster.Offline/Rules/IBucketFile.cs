@@ -75,4 +75,7 @@ internal sealed record BucketState(ulong? Mark, long Revision, long? Epoch, long
     public int LossCount { get; init; }
 
     public bool SendsReports { get; init; }
+
+    /// <inheritdoc cref="SyncReply.User"/>
+    public string? User { get; init; }
 }

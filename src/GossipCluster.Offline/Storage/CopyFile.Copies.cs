@@ -18,7 +18,7 @@ internal sealed partial class CopyFile
         var partial = $"{Path.GetFullPath(path)}.{Guid.NewGuid():N}.partial";
         try
         {
-            WriteCopy(partial, _key);
+            WriteFile(partial, empty => WriteCopy(empty, _key), _key);
             File.Move(partial, path);
         }
         finally
@@ -51,12 +51,15 @@ internal sealed partial class CopyFile
         }
     }
 
+    private void Rewrite(FileKey? key) => ReplaceBy(empty => WriteCopy(empty, key), key);
+
     /// <summary>A crash leaves the old file or the new one, and both are complete.</summary>
-    private void Rewrite(FileKey? key)
+    private void ReplaceBy(Action<string> fill, FileKey? key)
     {
         try
         {
-            WriteCopy(ReplacementPath, key);
+            DeleteReplacement();
+            WriteFile(ReplacementPath, fill, key);
             Disconnect();
             File.Delete($"{_path}-journal");
             File.Move(ReplacementPath, _path, overwrite: true);
@@ -73,12 +76,14 @@ internal sealed partial class CopyFile
 
     private void WriteCopy(string path, FileKey? key)
     {
-        var creation = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (!OperatingSystem.IsWindows()) creation.UnixCreateMode = File.GetUnixFileMode(_path);
-        File.Open(path, creation).Dispose();
-
         if (!Shrinks) Execute(MakeShrinking);
         Database.CopyInto(path, key);
+    }
+
+    private void WriteFile(string path, Action<string> fill, FileKey? key)
+    {
+        FilePermissions.CreateLike(_path, path);
+        fill(path);
         if (FileKey.OfFile(path, key) != key) throw new CryptographicException("The library sqlite3mc of this application cannot encrypt.");
 
         using var written = File.OpenWrite(path);

@@ -3,7 +3,7 @@ namespace GossipCluster.Offline.Storage;
 /// <content>The tables. Every later release must open each of these formats.</content>
 internal sealed partial class CopyFile
 {
-    private const long ApplicationId = 0x47434F46; // "GCOF"
+    private const long ApplicationId = FileHeader.ApplicationId;
     private const long Format = 2;
 
     private const string Format1 = """

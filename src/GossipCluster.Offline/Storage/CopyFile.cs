@@ -28,8 +28,10 @@ internal sealed partial class CopyFile : IDisposable
         try
         {
             _key = FileKey.OfFile(_path, key, previousKey);
+            if (_key is null && !FileHeader.IsOfPlainCopy(FileHeader.Of(_path))) throw FileErrors.Foreign(_path);
+
             if (NumberOf("PRAGMA page_count") == 0) Execute(MakeShrinking);
-            InTransaction(() => CreateOrCheck(newDevice));
+            CheckOrSalvage(newDevice);
             Device = Query("SELECT name FROM device", row => row.GetString(0))[0];
             DeleteReplacement();
         }

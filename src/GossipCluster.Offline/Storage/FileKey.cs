@@ -33,7 +33,7 @@ internal sealed class FileKey
     /// <exception cref="CryptographicException">It has none of these keys.</exception>
     public static FileKey? OfFile(string path, FileKey? key, FileKey? previous = null)
     {
-        var header = HeaderOf(path);
+        var header = FileHeader.Of(path)[..HeaderBytes];
         if (!header.AsSpan().StartsWith(Magic)) return null;
         if (key is null) throw new CryptographicException($"{path} is encrypted. Set {nameof(OfflineOptions.EncryptionKey)} to its key.");
         if (header.SequenceEqual(key._header)) return key;
@@ -41,15 +41,5 @@ internal sealed class FileKey
 
         throw new CryptographicException(
             $"{path} is encrypted with another key. To change it, give the old one as {nameof(OfflineOptions.PreviousEncryptionKey)}.");
-    }
-
-    private static byte[] HeaderOf(string path)
-    {
-        var header = new byte[HeaderBytes];
-        if (!File.Exists(path)) return header;
-
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-        if (file.Length >= HeaderBytes) file.ReadExactly(header);
-        return header;
     }
 }

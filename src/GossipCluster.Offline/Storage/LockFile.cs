@@ -1,10 +1,7 @@
 namespace GossipCluster.Offline.Storage;
 
 /// <summary>An empty file beside a copy, whose lock keeps others out.</summary>
-/// <remarks>
-/// SQLite's own lock is not enough. On Unix, a process loses it when it closes any handle of the file, as <c>File.Copy</c> does.
-/// It also ends for a moment when the file is rewritten.
-/// </remarks>
+/// <remarks>The lock of the copy itself is not enough, because it ends for a moment when the file is rewritten.</remarks>
 internal static class LockFile
 {
     private const int LockedOnLinux = 11;

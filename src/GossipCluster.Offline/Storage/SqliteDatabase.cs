@@ -3,7 +3,7 @@ using static GossipCluster.Offline.Storage.SqliteApi;
 
 namespace GossipCluster.Offline.Storage;
 
-/// <summary>A connection to a file, which it locks from its first transaction on. Not thread-safe.</summary>
+/// <summary>A connection to a file, which it keeps locked. Not thread-safe.</summary>
 internal sealed class SqliteDatabase : IDisposable
 {
     // Removed rows are overwritten, each commit empties the journal, and temporary data stays in memory. The cache is in KiB.
@@ -14,18 +14,26 @@ internal sealed class SqliteDatabase : IDisposable
 
     private const string Scheme = "file:";
 
+    // With the parameter nolock, SQLite would still see our lock, and would not roll back after a crash.
+    private const string WithoutLocks = "vfs=multipleciphers-unix-none";
+
     private readonly string _path;
     private readonly bool _isEncrypted;
     private readonly Dictionary<string, SqliteStatement> _prepared = new(StringComparer.Ordinal);
+    private DatabaseLock? _lock;
     private nint _handle;
+
+    static SqliteDatabase() => NativeSqlite.Load(Name);
 
     public SqliteDatabase(string path, FileKey? key)
     {
         _path = path;
         _isEncrypted = key is not null;
+        _lock = DatabaseLock.TryTake(path);
         try
         {
-            Check(sqlite3_open_v2(UriOf(path, key), out _handle, OpenReadWrite | OpenCreate | OpenUri, vfs: 0));
+            var uri = _lock is null ? UriOf(path, key) : $"{UriOf(path, key)}&{WithoutLocks}";
+            Check(sqlite3_open_v2(uri, out _handle, OpenReadWrite | OpenCreate | OpenUri, vfs: 0));
             Execute(Settings);
         }
         catch
@@ -65,14 +73,17 @@ internal sealed class SqliteDatabase : IDisposable
     /// <summary>Writes the live rows into an empty file.</summary>
     public void CopyInto(string path, FileKey? key) => Execute("VACUUM INTO ?1", UriOf(path, key));
 
+    /// <summary>Makes the tables of another file available under a name.</summary>
+    public void Attach(string path, FileKey? key, string name) => Execute("ATTACH ?1 AS ?2", UriOf(path, key), name);
+
     public void Dispose()
     {
-        if (_handle == 0) return;
-
         foreach (var statement in _prepared.Values) _ = sqlite3_finalize(statement.Handle);
         _prepared.Clear();
         _ = sqlite3_close_v2(_handle);
         _handle = 0;
+        _lock?.Dispose();
+        _lock = null;
     }
 
     private static string UriOf(string path, FileKey? key) => $"{Scheme}{Uri.EscapeDataString(path)}?{key?.UriParameters}";

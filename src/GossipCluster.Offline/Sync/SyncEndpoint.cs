@@ -10,6 +10,9 @@ namespace GossipCluster.Offline.Sync;
 /// <summary>Sends requests through the application's <see cref="HttpClient"/>.</summary>
 internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
 {
+    /// <summary>Has <see cref="SyncReply.User"/>. It is also the key of that text in the data of an exception.</summary>
+    public const string UserHeader = "GossipCluster-User";
+
     private const int ReplyBytesMax = 8 << 20;
 
     // The progress of an upload cannot be seen, so it gets the time that a link of 16 kbit/s needs.
@@ -82,8 +85,12 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
         await response.Content.LoadIntoBufferAsync(ReplyBytesMax, cancel);
         var failure = (int)response.StatusCode >= 500 ? Failure.Unavailable : Failure.Refused;
         var problem = await Problem.OfAsync(response, cancel);
-        return new GossipClusterException(failure, response.StatusCode, problem, response.Headers.RetryAfter?.Delta);
+        var retryAfter = response.Headers.RetryAfter?.Delta;
+        return new GossipClusterException(failure, response.StatusCode, problem, retryAfter) { Data = { [UserHeader] = UserIn(response) } };
     }
+
+    private static string? UserIn(HttpResponseMessage response) =>
+        response.Headers.TryGetValues(UserHeader, out var values) ? values.First() : null;
 
     /// <summary>Several changes get none, because they are sized for the link, and can be sent in smaller parts.</summary>
     private TimeSpan ExtraTimeFor(SyncRequest request, int bytes)
@@ -114,7 +121,7 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
             RequireNoRedirect(response);
             if (!response.IsSuccessStatusCode) throw await FailureOfAsync(response, either.Token);
 
-            var reply = ReplyJson.Read(await ReadAsync(response.Content, silence, either.Token));
+            var reply = ReplyJson.Read(await ReadAsync(response.Content, silence, either.Token)) with { User = UserIn(response) };
             return reply.Answers(request) ? reply : throw new InvalidDataException("The reply belongs to another request.");
         }
         catch (Exception failed) when (failed is OperationCanceledException or HttpRequestException or IOException or InvalidDataException)

@@ -9,6 +9,8 @@ namespace GossipCluster.Offline.Sync;
 internal sealed class SyncExchange(
     string bucket, GuardedCopy copy, SyncEndpoint endpoint, TimeProvider clock, Action<Received, CancellationToken> report)
 {
+    private const string OtherUser = "This file belongs to another user. Sign in as that user, or use another file.";
+
     private readonly UploadPace _pace = new();
     private readonly long _opened = clock.GetTimestamp();
 
@@ -45,6 +47,12 @@ internal sealed class SyncExchange(
             var title = (failed as GossipClusterException)?.Title;
             var isOnline = title is "too-many-requests" or Refusal.UnsupportedVersion || (title == Refusal.BadSync && request.IsExtended);
             copy.NoteConnection(isOnline, copy.Status.LastError);
+            if (title == Refusal.MarkLost && copy.Use(rules => rules.IsOfOtherUserThan(failed.Data[SyncEndpoint.UserHeader] as string)))
+            {
+                copy.Use(rules => rules.ReceiveReset(request, ResetCause.OtherUser));
+                throw ((GossipClusterException)failed).Saying(OtherUser);
+            }
+
             if (title == Refusal.MarkLost) copy.Use(rules => rules.ReceiveReset(request, ResetCause.MarkLost));
             if (title == "bucket-restored") copy.Use(rules => rules.ReceiveReset(request, ResetCause.BucketRestored));
             throw;

@@ -182,9 +182,10 @@ public sealed class SyncRoundTests : DeviceTest
     {
         var shop = await StartSyncedAsync();
         await CountAsync(shop);
+        shop = await StartAsync();
         User = "bob";
-        await FailingSyncAsync(shop);
-        Assert.Equal(ResetCause.MarkLost, shop.Status.Reset);
+        Assert.Contains("belongs to another user", (await FailingSyncAsync(shop)).Message, StringComparison.Ordinal);
+        Assert.Equal(ResetCause.OtherUser, shop.Status.Reset);
 
         User = "ann";
         await shop.SyncAsync(Cancel);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.IO.Compression;
 using System.Net;
+using System.Text.Json;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Packaging.Tests.Packages;
@@ -20,7 +21,8 @@ public sealed class ShopTests : ClusterTest
         TakesLong();
         await PackAsync();
         await BuildAsync("Embedded");
-        await BuildAsync("Node");
+        await BuildAsync("Node", """<RuntimeHostConfigurationOption Include="System.GC.LOHThreshold" Value="3000000" />""");
+        Assert.Equal((2_200_000, 3_000_000), (LargeObjectBytesOf("Embedded"), LargeObjectBytesOf("Node")));
         Assert.False(File.Exists($"{_folder}/Embedded/out/Yarp.ReverseProxy.dll"));
         Assert.True(File.Exists($"{_folder}/Node/out/Yarp.ReverseProxy.dll"));
 
@@ -52,7 +54,7 @@ public sealed class ShopTests : ClusterTest
     }
 
     /// <summary>Our packages go into a folder of the test. All others come from the user's cache.</summary>
-    private async Task BuildAsync(string package)
+    private async Task BuildAsync(string package, string ownItems = "")
     {
         var project = Directory.CreateDirectory($"{_folder}/{package}/Shop").FullName;
         var version = VersionTests.OfPackages;
@@ -71,11 +73,16 @@ public sealed class ShopTests : ClusterTest
                 <PackageReference Include="GossipCluster.{package}" Version="{version}" />
                 <PackageReference Include="GossipCluster.Extensions" Version="{version}" />
                 <PackageReference Include="Microsoft.Extensions.Caching.Hybrid" Version="10.11.1" />
+                {ownItems}
               </ItemGroup>
             </Project>
             """, Cancel);
         await Command.SucceedAsync(["dotnet", "build", "--disable-build-servers", "-o", "../out"], project);
     }
+
+    private int LargeObjectBytesOf(string package) =>
+        JsonElement.Parse(File.ReadAllText($"{_folder}/{package}/out/Shop.runtimeconfig.json"))
+            .GetProperty("runtimeOptions").GetProperty("configProperties").GetProperty("System.GC.LOHThreshold").GetInt32();
 
     private async Task ShopAsync(string package, ProcessCluster? cluster)
     {
