@@ -20,8 +20,8 @@ internal sealed partial class Twins(RedisClient redis, RedisClient ours) : IDisp
         RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex OfOneServer { get; }
 
-    // A node has no radix tree, and only estimates these fields of XINFO.
-    [GeneratedRegex(@"radix-tree-\w+ \S+ ", RegexOptions.ExplicitCapture, 10_000)]
+    // A node has no radix tree, and only estimates these fields of XINFO. Its lag is exact, which GroupLagTests checks.
+    [GeneratedRegex(@"radix-tree-\w+ \S+ |(?<=entries-read \S+ lag )[^ \]]+", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex OfRadixTree { get; }
 
     public static Task<RedisServer> StartRedisAsync() => RedisServer.StartAsync("--databases", "32");

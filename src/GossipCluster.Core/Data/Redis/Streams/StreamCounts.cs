@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Redis.Streams;
 
-/// <summary>Computes <c>entries-read</c> and <c>lag</c>. They are unknown in the same cases as in Redis 7.0.</summary>
+/// <summary>Computes <c>entries-read</c>. It is unknown in the same cases as in Redis 7.0.</summary>
 /// <param name="Length">The number of entries.</param>
 /// <param name="FirstId">That of the first entry; 0-0 if there is none.</param>
 /// <param name="LastId">The last id that was given.</param>
@@ -15,15 +15,6 @@ internal sealed record StreamCounts(int Length, StreamId FirstId, StreamId LastI
     /// <summary>The position of a group that has got its next entry.</summary>
     public GroupPosition Advance(GroupPosition from, StreamId to) =>
         new(to, from.EntriesRead is < long.MaxValue && !HasGapFrom(to) ? from.EntriesRead + 1 : AddedUpTo(to));
-
-    /// <summary>How many entries a group has not got yet; null if that is unknown.</summary>
-    public long? LagOf(GroupPosition group)
-    {
-        if (Added == 0) return 0;
-
-        var read = HasGapFrom(group.LastId) ? null : group.EntriesRead;
-        return Added - (read ?? AddedUpTo(group.LastId));
-    }
 
     private bool HasGapFrom(StreamId id) => Length > 0 && HasGap && id.Number <= Removals.DeletedMax.Number;
 

@@ -29,7 +29,7 @@ internal static class StreamInfo
 
     private static async Sliced<RedisReply> DescribeGroups(KeyDraft key)
     {
-        var counts = (await StreamView.Of(key)).ReadCounts();
+        var stream = await StreamView.Of(key);
         return await Each(key, await StoredGroup.AllOf(key), async group =>
         {
             var pending = StoredGroup.PendingCountOf(await group.Consumers());
@@ -38,7 +38,7 @@ internal static class StreamInfo
                 ("name", Of(group.Row.Name)),
                 ("consumers", Of(group.Row.ConsumerCount)),
                 ("pending", Of(pending)),
-                .. FieldsOf(group.Row.Position, counts),
+                .. FieldsOf(group.Row.Position, stream),
             ]);
         });
     }
@@ -57,11 +57,11 @@ internal static class StreamInfo
         var stream = await StreamView.Of(key);
         var counts = stream.ReadCounts();
         var entries = await key.Many(stream.Members.Between((0, count)).Select(stream.ReplyOf));
-        var groups = await Each(key, await StoredGroup.AllOf(key), group => DescribeAll(key, group, counts, count));
+        var groups = await Each(key, await StoredGroup.AllOf(key), group => DescribeAll(key, group, stream, count));
         return Map([.. FieldsOf(counts), ("entries", entries), ("groups", groups)]);
     }
 
-    private static async Sliced<RedisReply> DescribeAll(KeyDraft key, StoredGroup group, StreamCounts counts, int count)
+    private static async Sliced<RedisReply> DescribeAll(KeyDraft key, StoredGroup group, StreamView stream, int count)
     {
         var rows = await group.Consumers();
         var consumers = await Each(key, rows, consumer => DescribeAll(key, group, consumer, count));
@@ -70,7 +70,7 @@ internal static class StreamInfo
         return Map(
         [
             ("name", Of(group.Row.Name)),
-            .. FieldsOf(group.Row.Position, counts),
+            .. FieldsOf(group.Row.Position, stream),
             ("pel-count", Of(StoredGroup.PendingCountOf(rows))),
             ("pending", pending),
             ("consumers", consumers),
@@ -106,11 +106,12 @@ internal static class StreamInfo
         ];
     }
 
-    private static (string, RedisReply)[] FieldsOf(GroupPosition position, StreamCounts counts) =>
+    /// <summary>Redis derives the lag from counters, which trims and deletes spoil. Here, the entries after an id can be counted.</summary>
+    private static (string, RedisReply)[] FieldsOf(GroupPosition position, StreamView stream) =>
     [
         ("last-delivered-id", Of(position.LastId.Word)),
         ("entries-read", position.EntriesRead is { } read ? Of(read) : Nil),
-        ("lag", counts.LagOf(position) is { } lag ? Of(lag) : Nil),
+        ("lag", Of(stream.Length - stream.RankAfter(position.LastId.Number))),
     ];
 
     private static RedisReply Map((string Name, RedisReply Value)[] fields) =>
