@@ -127,9 +127,10 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     private async Task<(BatchResult[] Results, bool MayBeDone)> BatchAsync(BatchItem[] items, bool hasIds, CancellationToken cancel)
     {
         var batch = new JsonObject { ["operations"] = new JsonArray([.. items.Select(item => EntryOf(item, hasIds))]) };
+        var path = Array.Exists(items, item => item.Decides) ? "/batch?r=decide" : "/batch";
         using var response = await SendAsync(
-            HttpMethod.Post, "/batch", batch.ToJsonString(), null, repeatable: hasIds, cancel,
-            onlyReads: Array.TrueForAll(items, item => item.Operation is null));
+            HttpMethod.Post, path, batch.ToJsonString(), null, repeatable: hasIds, cancel,
+            onlyReads: Array.TrueForAll(items, item => item.IsRead));
         await ThrowUnlessDoneAsync(response, cancel);
         using var document = await ParseAsync(response, cancel);
         return ([.. document.RootElement.GetProperty("results").EnumerateArray().Select(result => new BatchResult(result.GetProperty("status").GetInt32(), result.Clone()))],
@@ -451,8 +452,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
     {
         var entry = new JsonObject { ["type"] = item.Key.BucketType, ["bucket"] = item.Key.Bucket, ["key"] = item.Key.Key };
         if (item.Operation is { } operation) entry["op"] = operation.Json.DeepClone();
-        else entry["read"] = true;
-        if (item.Operation is not null && hasId) entry["idempotency_key"] = _clock.NewId();
+        else entry[item.IsRead ? "read" : "delete"] = true;
+        if (item.DeletesIfMatch is { } tag) entry["if_match"] = tag;
+        if (!item.IsRead && hasId) entry["idempotency_key"] = _clock.NewId();
         if (item.Context is not null) entry["context"] = item.Context;
         return entry;
     }

@@ -52,6 +52,14 @@ public sealed record BatchItem(DataKey Key, Operation? Operation)
 {
     /// <summary>The context of an earlier answer for this key, for removes and for reads that must be at least as new.</summary>
     public string? Context { get; init; }
+
+    /// <summary>True if a read needs a majority. All reads of its batch then decide.</summary>
+    internal bool Decides { get; init; }
+
+    /// <summary>Turns a read into a delete, on the condition that the key has this ETag.</summary>
+    internal string? DeletesIfMatch { get; init; }
+
+    internal bool IsRead => Operation is null && DeletesIfMatch is null;
 }
 
 /// <summary>The result of one entry of a batch.</summary>
@@ -67,4 +75,11 @@ public sealed record BatchResult(int Status, JsonElement Body)
         Body.ValueKind == JsonValueKind.Object && Body.TryGetProperty("idempotency", out var state) && state.ValueEquals("dropped");
 
     internal bool IsTooOld => !IsDone && Body.TryGetProperty("title", out var title) && title.ValueEquals(Problem.IdExpired);
+
+    internal bool IsMissing => Status == 404;
+
+    internal GossipClusterException ToException() => new(Status < 500 ? Failure.Refused : Failure.Unavailable, Body.GetRawText())
+    {
+        Title = Body.TryGetProperty("title", out var title) ? title.GetString() : null,
+    };
 }

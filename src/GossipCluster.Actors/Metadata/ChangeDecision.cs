@@ -54,7 +54,7 @@ internal static class ChangeDecision
                 var (name, value) = ExpectedBackup.Announce(table, expect.Now, expect.OverdueHours);
                 return Replace(table, name, value, self);
             case MetadataProtocol.BeginRestore begin:
-                var begun = ClusterHistory.In(table).Begin(begin.Backup, begin.Family, begin.Era);
+                var begun = ClusterHistory.In(table).Begin(begin.Backup, begin.Family, begin.Era, begin.Now);
                 return Replace(table, begin.EntryName, begun.ToValue(), self);
             case MetadataProtocol.EndRestore end:
                 var history = ClusterHistory.In(table);

@@ -95,7 +95,7 @@ public static class MetadataProtocol
     }
 
     /// <summary>See <see cref="ClusterHistory.Begin"/>.</summary>
-    public sealed record BeginRestore(string Backup, ulong? Family, ulong Era) : ICommand
+    public sealed record BeginRestore(string Backup, ulong? Family, ulong Era, DateTimeOffset Now) : ICommand
     {
         /// <inheritdoc/>
         public string EntryName => MetadataName.History;

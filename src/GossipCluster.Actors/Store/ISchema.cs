@@ -56,6 +56,9 @@ public readonly record struct SchemaReply(string? Refusal, int Nodes)
 /// <param name="Properties">The properties that can change and that a bucket can override.</param>
 public sealed record BucketType(string Name, DataType DataType, int N, BucketProperties Properties)
 {
+    /// <summary>The type with the records of subscriptions. Their leases are in the bucket of this name in <c>registers</c>.</summary>
+    public const string OfSubscriptions = "gossipcluster-subscriptions";
+
     /// <summary>The types that exist in every cluster: one for each data type of version 0.1, and <c>caches</c> for registers that can expire.</summary>
     public static ImmutableArray<BucketType> BuiltIn { get; } =
     [
@@ -93,7 +96,7 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
         "lists" => new(name, DataType.List, 3, BucketProperties.Standard),
         "sortedsets" => new(name, DataType.SortedSet, 3, BucketProperties.Standard),
         "documents" => new(name, DataType.Document, 3, BucketProperties.Standard),
-        "gossipcluster-subscriptions" => new(name, DataType.Set, 3, BucketProperties.Standard with { DecidesAll = true })
+        OfSubscriptions => new(name, DataType.Set, 3, BucketProperties.Standard with { DecidesAll = true })
         {
             IsAtomic = true,
         },

@@ -11,6 +11,7 @@ namespace GossipCluster.Client;
 internal sealed class LeaseTime
 {
     private const string TimeHeader = "GossipCluster-Time";
+    private const string FenceHeader = "GossipCluster-Fence-Min";
 
     // Nodes of 0.5 send only the Date header. It has whole seconds, and the server renews it once a second.
     private static readonly TimeSpan DateAgeMax = TimeSpan.FromSeconds(2);
@@ -38,6 +39,9 @@ internal sealed class LeaseTime
     /// <summary>The cluster's time is not after this.</summary>
     public DateTimeOffset Latest => _range?.Latest + _clock.GetElapsedTime(_notedAt) ?? Local;
 
+    /// <summary>A restored cluster skips the fencing numbers that the lost one can have given out.</summary>
+    public long FenceMin { get; private set; }
+
     /// <summary>How long a lease still lasts for certain.</summary>
     public TimeSpan LeftOf(Lease lease) => TimeSpan.FromTicks(Math.Max(0, (lease.Until - Latest).Ticks));
 
@@ -46,6 +50,8 @@ internal sealed class LeaseTime
         var now = _clock.GetTimestamp();
         _range = RangeOf(headers, _clock.GetElapsedTime(_notedAt, now));
         _notedAt = now;
+        if (headers.TryGetValues(FenceHeader, out var values) && long.TryParse(values.First(), CultureInfo.InvariantCulture, out var fence))
+            FenceMin = fence;
     }
 
     private (DateTimeOffset, DateTimeOffset)? RangeOf(HttpResponseHeaders headers, TimeSpan roundTrip)

@@ -125,7 +125,8 @@ public sealed class LeaseType(IGossipCluster client, string bucketType, TimeProv
         Check(duration);
         return ChangeAsync(time, bucket, key, last => last.IsHeldAt(time) ? null : Next(last.Lease), cancel);
 
-        Lease Next(Lease last) => last with { Fence = last.Fence + 1, Owner = owner, Until = time.Latest + duration };
+        Lease Next(Lease last) =>
+            last with { Fence = Math.Max(last.Fence + 1, time.FenceMin), Owner = owner, Until = time.Latest + duration };
     }
 
     private Task<Lease?> RenewAtAsync(LeaseTime time, Lease lease, TimeSpan duration, CancellationToken cancel) =>

@@ -12,6 +12,28 @@ public static class LargeBytes
     // By default, the runtime counts objects as large from 85,000 bytes on. A pool rounds a length up to a power of two.
     private const int SmallBytesMax = 64 << 10;
 
+    // So much fits into the memory that a node keeps free. It is twice the largest single value.
+    private const int AlwaysFitsBytes = 8 << 20;
+
+    // Beyond this share of the heap, the small objects of other threads could find no room.
+    private const double UsableShare = 0.85;
+
+    /// <summary>The most that should be sent in one message if it can also be sent in pieces. It is copied several times.</summary>
+    public static long AtOnceMax { get; } = Math.Max(AlwaysFitsBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 16);
+
+    /// <summary>False if work that makes so many copies of a large key must be refused. It may first collect the garbage.</summary>
+    public static bool HasRoomFor(long bytes, int copies)
+    {
+        if (bytes <= AlwaysFitsBytes) return true;
+
+        var usedMax = (long)(UsableShare * GC.GetGCMemoryInfo().TotalAvailableMemoryBytes) - (copies * bytes);
+
+        // The key itself stays, so no collection can help.
+        if (usedMax < bytes) return false;
+
+        return GC.GetTotalMemory(forceFullCollection: false) <= usedMax || UsedAfterCollection() <= usedMax;
+    }
+
     /// <summary>A new array of zeros.</summary>
     public static byte[] New(int length) => length <= SmallBytesMax ? new byte[length] : Allocate(length, pool: null);
 
@@ -48,6 +70,12 @@ public static class LargeBytes
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
             return pool?.Rent(length) ?? new byte[length];
         }
+    }
+
+    private static long UsedAfterCollection()
+    {
+        GC.Collect();
+        return GC.GetTotalMemory(forceFullCollection: false);
     }
 
     /// <summary>True if the objects that the last collection kept leave so many bytes of the heap.</summary>

@@ -64,6 +64,35 @@ public sealed class RestoredDevicesTests : ClusterTest
     }
 
     [Fact]
+    public async Task Fencing_numbers_grow_across_restores_also_for_leases_that_the_backup_lacks()
+    {
+        TakesLong();
+        var node = await StartAsync();
+        await NextFenceAsync("old");
+        await RunAsync(node, Create);
+        long[] before = [await NextFenceAsync("old"), await NextFenceAsync("young")];
+        Assert.Equal([2, 1], before);
+
+        for (var restore = 0; restore < 2; restore++)
+        {
+            await RestartAsync(node, emptyDisk: true);
+            await RunAsync(node, Restore);
+
+            long[] after = [await NextFenceAsync("old"), await NextFenceAsync("young")];
+            Assert.All(after.Zip(before), fences => Assert.True(fences.First > fences.Second, $"{fences}"));
+            before = [await NextFenceAsync("old"), await NextFenceAsync("young")];
+            Assert.Equal([after[0] + 1, after[1] + 1], before);
+        }
+
+        async Task<long> NextFenceAsync(string key)
+        {
+            var lease = await node.Client.Leases.TryAcquireAsync("jobs", key, "test", TimeSpan.FromHours(1), Cancel);
+            await node.Client.Leases.ReleaseAsync(lease!, Cancel);
+            return lease!.Fence;
+        }
+    }
+
+    [Fact]
     public async Task No_device_is_served_until_a_killed_restore_has_been_continued_to_its_end()
     {
         TakesLong();

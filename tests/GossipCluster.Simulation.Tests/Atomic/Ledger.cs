@@ -24,7 +24,7 @@ internal sealed class Ledger
     public static string[] ValuesIn(ExportPart export)
     {
         Check.That(export.Next is null, "the export has several parts");
-        var values = (export.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [])
+        var values = export.ReadValues()
             .ToDictionary(entry => entry.Key.Name, entry => RedisValue.Of((DataValue.Map)entry.Value), StringComparer.Ordinal);
         Check.That(values.Keys.All(key => Keys.Contains(key) || Workers.Keys.Contains(key)), "an export has a hidden key");
         return Array.ConvertAll(Keys, key => values.GetValueOrDefault(key) switch

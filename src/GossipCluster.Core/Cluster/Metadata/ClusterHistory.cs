@@ -23,6 +23,10 @@ public sealed record ClusterHistory(ulong Family, ulong Era)
     /// <remarks>The family promises that the cluster has all records of the backup, so only a complete restore passes it on.</remarks>
     public ulong? NextFamily { get; private init; }
 
+    /// <summary>The least fencing number that a lease may get; 0 if no backup was restored.</summary>
+    /// <remarks>It is the time of the restore in microseconds. No lease has changed its holder that often since the one before.</remarks>
+    public long FenceMin { get; private init; }
+
     /// <summary>True from the beginning of a restore to its end, also while it is interrupted.</summary>
     public bool IsRestoring => Backup is not null;
 
@@ -34,7 +38,7 @@ public sealed record ClusterHistory(ulong Family, ulong Era)
         {
             var reader = new WireReader(entry.Value.Span);
             var stored = Form.Read(ref reader);
-            if (!reader.Failed) return stored;
+            if (!reader.Failed) return stored with { FenceMin = reader.AtEnd ? 0 : reader.ReadLong() };
         }
 
         return new ClusterHistory(table.Lineage.Own?.Id ?? 0, Era: 0);
@@ -44,23 +48,26 @@ public sealed record ClusterHistory(ulong Family, ulong Era)
     /// <param name="backup">The name of the backup.</param>
     /// <param name="family">The family of the backup; null if the backup cannot pass it on.</param>
     /// <param name="era">A random number other than 0.</param>
-    public ClusterHistory Begin(string backup, ulong? family, ulong era)
+    /// <param name="now">The time of day.</param>
+    public ClusterHistory Begin(string backup, ulong? family, ulong era, DateTimeOffset now = default)
     {
         if (IsRestoring) return this;
 
-        var begun = this with { Backup = backup };
+        var microseconds = (now - DateTimeOffset.UnixEpoch).Ticks / TimeSpan.TicksPerMicrosecond;
+        var begun = this with { Backup = backup, FenceMin = Math.Max(FenceMin, microseconds) };
         return family is null || family == Family ? begun : begun with { Era = era, NextFamily = family };
     }
 
     /// <summary>Ends the restore, if there is one.</summary>
     /// <param name="isComplete">False if the operator gives it up.</param>
-    public ClusterHistory End(bool isComplete) => new(isComplete ? NextFamily ?? Family : Family, Era);
+    public ClusterHistory End(bool isComplete) => new(isComplete ? NextFamily ?? Family : Family, Era) { FenceMin = FenceMin };
 
     /// <summary>Returns the value of its entry.</summary>
     public byte[] ToValue()
     {
         var writer = new WireWriter(64);
         Form.Write(writer, this);
+        if (FenceMin > 0) writer.WriteVarint((ulong)FenceMin);
         return writer.ToArray();
     }
 }

@@ -24,11 +24,17 @@ public sealed record ExportedValue(Key Key, DataValue Value, DateTimeOffset? Exp
         if (TransferChunk.Read(new WireCursor(chunk.Bytes), table, Slicer.Unlimited).GetResult() is not { } read) yield break;
         foreach (var (key, tree) in read.Entries)
         {
-            if (ValueReader.Read(tree, table, now: 0) is not { } value) continue;
-            var never = ItemPath.IsTimed(tree.RootByte) ? DateTimeOffset.MaxValue : (DateTimeOffset?)null;
-            var end = ValueReader.TimeOfEnd(tree, table, now: 0) ?? never;
-            var leaf = MerkleTree.LeafOf(key.Hash);
-            yield return new ExportedValue(Aliases.NameOf(key, tree), value, end) { Leaf = leaf, Items = (tree, table) };
+            if (Of(key, tree, table) is { } value) yield return value;
         }
+    }
+
+    /// <summary>Null if the items have no value.</summary>
+    internal static ExportedValue? Of(Key key, ItemTree tree, ReplicaTable table)
+    {
+        if (ValueReader.Read(tree, table, now: 0) is not { } value) return null;
+
+        var never = ItemPath.IsTimed(tree.RootByte) ? DateTimeOffset.MaxValue : (DateTimeOffset?)null;
+        var end = ValueReader.TimeOfEnd(tree, table, now: 0) ?? never;
+        return new ExportedValue(Aliases.NameOf(key, tree), value, end) { Leaf = MerkleTree.LeafOf(key.Hash), Items = (tree, table) };
     }
 }

@@ -55,6 +55,9 @@ public sealed class FrozenReplica
     /// <summary>The id compactions that are needed to understand the names of the dots.</summary>
     internal IReadOnlyList<Record> IdCompactions { get; }
 
+    /// <summary>In a backup: a larger key that is not divided begins a chunk, for <see cref="LargeKeyAt"/>.</summary>
+    internal long LargeBytesMin { get; init; } = long.MaxValue;
+
     /// <summary>Builds a chunk that has whole keys, or one piece of a key.</summary>
     /// <param name="from">0 to <see cref="PlaceCount"/> - 1: where the previous chunk ended.</param>
     /// <param name="bytesMax">The size at which the chunk ends, in bytes. The last key or the piece may go beyond it.</param>
@@ -78,6 +81,8 @@ public sealed class FrozenReplica
                 continue;
             }
 
+            if (count > 0 && tree.ByteCount > LargeBytesMin) break;
+
             body.WritePrefixed(key.Flat);
             await ItemCodec.Write(body, tree, ids, slicer);
             next++;
@@ -93,6 +98,12 @@ public sealed class FrozenReplica
 
     /// <summary>True if the chunk that starts at this place has a piece of a key.</summary>
     internal bool IsPieceAt(int place) => PlaceCount > KeyCount && PlacesFrom(place).FirstOrDefault().Piece is not null;
+
+    /// <summary>A large key that is not divided, without a copy of its items. Any thread may read it. Null for other places.</summary>
+    internal (Key Key, ItemTree Tree, ReplicaTable Table)? LargeKeyAt(int place) =>
+        PlacesFrom(place).FirstOrDefault() is (var key, var tree, Piece: null) && tree.ByteCount > LargeBytesMin
+            ? (key, tree, new ReplicaTable(_table))
+            : null;
 
     /// <summary>Builds a chunk without keys. It follows the last one, and makes the receiver expect another place next.</summary>
     internal Record ContinueAt(int place) => TransferChunk.Write(Transfer, PlaceCount, place, new LocalIds(_table), count: 0, []);

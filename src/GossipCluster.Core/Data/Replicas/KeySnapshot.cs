@@ -2,12 +2,16 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>The durable state of one key at one moment, for quorum reads.</summary>
 public readonly struct KeySnapshot
 {
+    /// <summary>How many times its size a state takes while it is encoded or joined. Buffers grow by doubling.</summary>
+    internal const int CopiesOfState = 4;
+
     private readonly Replica _replica;
     private readonly ItemTree _tree;
 
@@ -47,6 +51,9 @@ public readonly struct KeySnapshot
     private KeyScan? CompletedScan { get; init; }
 
     private ItemTree Shown => _replica.Options.Limits.IsHuge(_tree) ? _replica.Durable.ForWholeRead(_tree, _replica.Now()) : _tree;
+
+    /// <summary>False if the heap has no room for so many copies of the key. A huge key is never copied.</summary>
+    internal bool FitsMemory(int copies) => _replica.Options.Limits.IsHuge(_tree) || LargeBytes.HasRoomFor(_tree.ByteCount, copies);
 
     /// <summary>Returns work that computes the digest, and the value if wanted. Its result is this state with both.</summary>
     /// <remarks>Call this at the moment of the snapshot, because it reads the present names of dots. The work may run later.</remarks>

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -28,10 +29,12 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
         AddCompactions(part);
         if (Build(part, bytesMax) is not { } isComplete) return SyncAnswer.Full;
         if (part.States is not null) part.Records.Add(await part.States.Build(slicer));
+
+        // A full transfer sends a key in pieces.
+        var differenceBytesMax = Math.Min(durable.Options.Limits.WholeKeyBytesMax, LargeBytes.AtOnceMax);
         foreach (var difference in part.Differences)
         {
-            if (await difference.TryEncode(durable.Table, durable.Options.Limits.WholeKeyBytesMax, slicer) is not { } record)
-                return SyncAnswer.Full;
+            if (await difference.TryEncode(durable.Table, differenceBytesMax, slicer) is not { } record) return SyncAnswer.Full;
             part.Records.Add(record);
         }
 

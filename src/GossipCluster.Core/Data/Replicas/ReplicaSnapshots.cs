@@ -45,6 +45,7 @@ internal sealed class ReplicaSnapshots(
         return new FrozenReplica(transfer, clock, durable.Table, [.. selected, .. records], pieces, [])
         {
             RecordCount = records.Sum(part => part.Count),
+            LargeBytesMin = durable.Options.LargeKeyBytes,
         };
 
         async Sliced<KeyBucket> Select(KeyBucket part, Func<Key, bool> isChosen)

@@ -18,7 +18,7 @@ namespace GossipCluster.Core.Shards.Operations;
 /// <param name="Leaves">The hashes of all leaves of the replica's hash tree at that moment. Equal hashes mean equal keys and values.</param>
 /// <param name="Changed">The leaves whose keys the export contains.</param>
 /// <param name="KeyCount">How many keys the export contains.</param>
-/// <param name="Chunk">Some keys, for <see cref="ExportedValue.AllIn"/>; null if the export has none.</param>
+/// <param name="Chunk">Some keys; null if the part has none, or one large key.</param>
 /// <param name="Next">Where the next part starts; null in the last part.</param>
 public sealed record ExportPart(
     ulong Export, ImmutableArray<UInt128> Leaves, ImmutableArray<int> Changed, int KeyCount, Record? Chunk, int? Next)
@@ -31,6 +31,18 @@ public sealed record ExportPart(
 
     /// <summary>True if no majority has confirmed that the atomic buckets of the export have only whole transactions.</summary>
     public bool MayBeTorn { get; init; }
+
+    /// <summary>The size of its one large key, or 0. <see cref="ReadValues"/> can take as much memory.</summary>
+    public int LargeKeyBytes => LargeKey?.Tree.ByteCount ?? 0;
+
+    internal (Key Key, ItemTree Tree, ReplicaTable Table)? LargeKey { get; init; }
+
+    /// <summary>Computes the values of its keys. Any thread may do that.</summary>
+    public IEnumerable<ExportedValue> ReadValues()
+    {
+        if (LargeKey is var (key, tree, table)) return ExportedValue.Of(key, tree, table) is { } value ? [value] : [];
+        return Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [];
+    }
 }
 
 /// <summary>Copies replicas for backups: as they are at one moment, with everything that was acknowledged before the export began and that a reachable node has.</summary>
@@ -152,12 +164,14 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     private async Sliced Reply(Export export, IReply<ExportPart?> request, int from, Slicer slicer)
     {
         var (frozen, chunk, next) = (export.Frozen!, default(Record?), from);
-        if (from < frozen.PlaceCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
+        var large = frozen.LargeKeyAt(from);
+        if (large is not null) next++;
+        else if (from < frozen.PlaceCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
         (export.EndsAt, export.HasReplied) = (shard.Now + ReaderPatience, true);
         var isLast = next == frozen.PlaceCount;
         if (isLast) _exports.Remove(export.Number);
         var keyCount = frozen.KeyCount - frozen.RecordCount;
-        var part = new ExportPart(export.Number, export.Leaves, export.Changed, keyCount, chunk, isLast ? null : next);
+        var part = new ExportPart(export.Number, export.Leaves, export.Changed, keyCount, chunk, isLast ? null : next) { LargeKey = large };
         request.Send(part with { MayBeTorn = export.MayBeTorn, HasPiece = frozen.IsPieceAt(from), RecordCount = frozen.RecordCount });
     }
 

@@ -19,6 +19,8 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     private static readonly WriteReply Overloaded = new WriteReply.Unavailable(
         "This node is reading too many large keys, and the request asks for the value of one. Try again later.", WriteReplies.RetryAfter);
 
+    private static readonly WriteReply NoMemory = new WriteReply.Unavailable(WriteReplies.NoMemoryForValue, WriteReplies.RetryAfter);
+
     /// <summary>How many results from other nodes could not be read.</summary>
     public long Malformed { get; private set; }
 
@@ -91,7 +93,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         };
         if (parts.Running.ForwardedCount < ForwardedMax && shard.View.IsRingKnown && command.Quorum.N == address.N
             && shard.View.Ring.PartitionOf(command.Key.PlacementHash) == address.Partition && !HasExpired(command.Id, from)
-            && !Overloads(command, address))
+            && RefuseLargeValue(command, address) is null)
         {
             var origin = new RequestOrigin(from, forward.Call, forward.BeginBy - at.ClockAhead);
             Begin(command, replicas[address], client: null, origin, at.Trace);
@@ -214,11 +216,17 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
             if (admission.Refuse(command) is { } refusal) return refusal;
         }
 
-        return Overloads(command, address) ? Overloaded : null;
+        return RefuseLargeValue(command, address);
     }
 
-    private bool Overloads(WriteCommand command, ReplicaAddress address) =>
-        command.ReturnValue && parts.Work.IsFull && replicas.Find(address)?.Replica.IsLarge(command.Key) == true;
+    /// <summary>Once the write is applied, its value can no longer be refused.</summary>
+    private WriteReply? RefuseLargeValue(WriteCommand command, ReplicaAddress address)
+    {
+        if (!command.ReturnValue || replicas.Find(address)?.Replica is not { } replica || !replica.IsLarge(command.Key)) return null;
+        if (parts.Work.IsFull) return Overloaded;
+
+        return replica.SnapshotOf(command.Key).FitsMemory(KeySnapshot.CopiesOfState) ? null : NoMemory;
+    }
 
     /// <summary>True if a node outside the ring forwards a write whose id is older than the time for retries.</summary>
     /// <remarks><see cref="Settling"/> does not ask that node which of its writes still run, so it may have settled the id.</remarks>

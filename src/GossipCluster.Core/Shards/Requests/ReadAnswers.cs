@@ -71,6 +71,12 @@ internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, S
         async Sliced Run(Slicer slicer)
         {
             var scanned = await scan(slicer);
+            if (question.Request is not ReadDigest && !scanned.FitsMemory(KeySnapshot.CopiesOfState))
+            {
+                Send(question, new NotTaken(answer.Call, RefusalReason.Busy));
+                return;
+            }
+
             answer = answer with { Digest = shard.Rules.DigestOf(scanned) };
             var condensed = question.Request is ReadValue ? await scanned.TryCondense(slicer) : null;
             if (question.Request is ReadDigest) Send(question, answer);

@@ -8,6 +8,7 @@ using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Requests;
 
@@ -24,6 +25,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     : ShardPart, IHasRequests
 {
     private static readonly ReadReply Overloaded = new ReadReply.Unavailable("This node is reading too many large keys. Try again later.", WriteReplies.RetryAfter);
+    private static readonly ReadReply NoMemory = new ReadReply.Unavailable(WriteReplies.NoMemoryForValue, WriteReplies.RetryAfter);
 
     private readonly Dictionary<ulong, RunningRead> _running = [];
     private readonly List<ReadEffect> _steps = [];
@@ -107,6 +109,8 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     private void Feed(RunningRead read, in ReadInput input)
     {
+        if (read.IsRefused) return;
+
         read.Machine.Handle(input, shard.Now, _steps);
         foreach (var effect in _steps)
         {
@@ -230,17 +234,33 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     private void AnswerOwnAfterScan(RunningRead read, NodeName node, in KeySnapshot snapshot, bool isBehind)
     {
-        var scan = snapshot.PrepareScan(withValue: true);
+        var state = snapshot;
+        var scan = state.PrepareScan(withValue: true);
         read.Timer?.Enter(TimeUse.Queue);
         work.AddRead(Run, snapshot.ByteCount, read.EndsAt);
 
         async Sliced Run(Slicer slicer)
         {
+            if (!state.FitsMemory(copies: 1))
+            {
+                if (!read.Machine.IsAnswered) Refuse(read);
+                return;
+            }
+
             read.Timer?.Enter(TimeUse.Run);
             var scanned = await scan(slicer);
             read.Timer?.Enter(TimeUse.Peers);
             if (!read.Machine.IsAnswered) AnswerOwn(read, node, scanned, isBehind);
         }
+    }
+
+    private void Refuse(RunningRead read)
+    {
+        if (read.IsRefused) return;
+
+        read.IsRefused = true;
+        if (_running.Remove(read.Request)) read.Trace?.End(new ReadOutcome.Unsatisfied(UnmetQuorum.R, 0, read.Command.Quorum.R));
+        read.Client.Send(NoMemory);
     }
 
     private void AnswerOwn(RunningRead read, NodeName node, in KeySnapshot snapshot, bool isBehind)
@@ -343,11 +363,19 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     {
         // The reader knows only the names in the answers so far, so the clocks of later answers must not be used.
         var (reader, clocks) = (ReaderOf(read), states.Select(state => read.ClockOf([state])).ToArray());
-        if (BytesOf(states) is var bytes && work.IsLarge(bytes)) work.AddRead(Run, bytes, endsAt);
+        var bytes = BytesOf(states);
+        if (work.IsLarge(bytes)) work.AddRead(Run, bytes, endsAt);
         else Run(Slicer.Unlimited).GetResult();
 
         async Sliced Run(Slicer slicer)
         {
+            // The states are joined one after the other.
+            if (!LargeBytes.HasRoomFor(bytes / Math.Max(1, states.Length), KeySnapshot.CopiesOfState))
+            {
+                Refuse(read);
+                return;
+            }
+
             read.Timer?.Enter(TimeUse.Run);
             foreach (var (state, clock) in states.Zip(clocks))
             {

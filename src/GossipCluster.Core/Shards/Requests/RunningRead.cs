@@ -39,6 +39,9 @@ internal sealed class RunningRead(
 
     public RequestTimer? Timer => Client as RequestTimer;
 
+    /// <summary>True if the client was told that there is no memory for the value.</summary>
+    public bool IsRefused { get; set; }
+
     /// <summary>What the answer has seen, if several states were joined.</summary>
     public DotSet? Joined { get; set; }
 

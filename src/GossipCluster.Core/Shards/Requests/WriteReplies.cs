@@ -12,6 +12,9 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>Turns the outcome of a write into the reply for its client.</summary>
 internal static class WriteReplies
 {
+    public const string NoMemoryForValue =
+        "This node does not have enough free memory to return so large a value. Try again, or give the node more memory.";
+
     /// <summary>When a client may try again.</summary>
     public static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 

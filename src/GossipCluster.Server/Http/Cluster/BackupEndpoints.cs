@@ -10,6 +10,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Schema;
 using GossipCluster.Node.Http.Server;
@@ -96,13 +97,18 @@ internal static class BackupEndpoints
                 lines.WriteHead(part);
             }
 
-            lines.Write(part);
-            var work = Stopwatch.GetElapsedTime(since);
-            await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
-            json.Clear();
+            var work = TimeSpan.Zero;
+            if (!await ExportSender.TrySendAsync(http, part, json, Write)) return ExportSender.NoMemory(http, part);
+
             var pauses = traffic.HasClients || !body.Idle;
             if (pauses && part.Next is not null) await pace.PauseAsync(work, traffic.HasClients, http.RequestAborted);
             since = Stopwatch.GetTimestamp();
+
+            void Write()
+            {
+                lines.Write(part);
+                work = Stopwatch.GetElapsedTime(since);
+            }
         }
 
         return Results.Empty;

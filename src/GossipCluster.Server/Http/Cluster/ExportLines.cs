@@ -35,7 +35,7 @@ internal sealed class ExportLines(JsonBuffer json, Hex? family)
 
     public void Write(ExportPart part)
     {
-        foreach (var exported in part.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [])
+        foreach (var exported in part.ReadValues())
         {
             if (DeviceExport.RecordOf(exported) is { } record) WriteRecord(exported, record);
             else WriteKey(exported, part.HasPiece);

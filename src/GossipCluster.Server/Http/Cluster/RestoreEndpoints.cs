@@ -27,7 +27,7 @@ internal static class RestoreEndpoints
     /// `gossip backup restore` sends this. Devices get 503 until the restore ends. If the answer has `"takes_devices":true`, the cluster
     /// replaces that of the backup, and must get all its records about devices.
     /// </remarks>
-    internal static async Task<IResult> BeginAsync(BeginRequest body, HttpContext http, ICluster cluster, AuditLog log)
+    internal static async Task<IResult> BeginAsync(BeginRequest body, HttpContext http, ICluster cluster, AuditLog log, TimeProvider clock)
     {
         if (body.Backup is not { Length: > 0 and <= ClusterHistory.BackupBytesMax } backup) return BadBackup;
         if (!backup.All(char.IsAsciiLetterOrDigit)) return BadBackup;
@@ -36,7 +36,7 @@ internal static class RestoreEndpoints
         if (body.Family is not null && !hasFamily) return Refusal.BadParameter("'family' must be that in the files of the backup.");
 
         var canInherit = hasFamily && cluster.State.AllHave(Capability.Selections);
-        var begin = new MetadataProtocol.BeginRestore(backup, canInherit ? family : null, NewEra());
+        var begin = new MetadataProtocol.BeginRestore(backup, canInherit ? family : null, NewEra(), clock.GetUtcNow());
         var refusal = MemberEndpoints.RefusalOf(await cluster.ChangeAsync(begin, http.RequestAborted));
         var history = cluster.History;
         if (history.Backup != backup)

@@ -4,10 +4,10 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
@@ -63,7 +63,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         var access = batch.OnlyReads ? Access.Read : Access.Write;
         if (AccessRequirement.MissingOf((Caller)http.User, access, type.Name, path.Bucket) is { } missing)
             return AccessRequirement.Refuse(missing);
-        if (!batch.OnlyReads && gateway.Bodies.RefuseGrowth(batch) is { } noMemory) return noMemory;
+        if (!batch.OnlyReads && gateway.Bodies.RefuseGrowth(batch, bucket) is { } noMemory) return noMemory;
 
         _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, QuorumProperties.Standard, [], out var majority);
         var command = new WriteCommand(bucket, type.DataType, batch, majority)
@@ -98,7 +98,14 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
             if (part is null or { MayBeTorn: true }) return http.Response.HasStarted ? Results.Empty : NoSnapshot(part is null);
 
             if (!http.Response.HasStarted) http.Response.ContentType = Negotiation.JsonLines;
-            foreach (var (key, value, end) in part.Chunk is { } chunk ? ExportedValue.AllIn(chunk) : [])
+            if (!await ExportSender.TrySendAsync(http, part, json, () => WriteLines(part))) return ExportSender.NoMemory(http, part);
+        }
+
+        return Results.Empty;
+
+        void WriteLines(ExportPart part)
+        {
+            foreach (var (key, value, end) in part.ReadValues())
             {
                 if (!key.IsAtomic || key.Type != type.Name || key.Bucket != path.Bucket || key == tooLarge) continue;
 
@@ -110,11 +117,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
             }
 
             if (part.Next is null) json.Raw("{\"end\":true}\n"u8);
-            await http.Response.BodyWriter.WriteAsync(json.Written, http.RequestAborted);
-            json.Clear();
         }
-
-        return Results.Empty;
     }
 
     private static Refusal? RefuseQuorum(BucketType type, RequestParameters parameters)

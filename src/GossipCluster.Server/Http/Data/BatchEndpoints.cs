@@ -114,7 +114,10 @@ internal sealed class BatchEndpoints(StoreGateway gateway)
     {
         using var reserved = await ReplyMemory.OfProcess.ReserveAsync(http, result.Value!, parameters.Timeout);
         using var json = new JsonBuffer();
-        (reserved is null && result.Copies is null ? new Result(ReplyMemory.Busy) : result).Write(json, parameters);
+        var shown = reserved is null && result.Copies is null ? new Result(ReplyMemory.Busy) : result;
+        if (shown.Value is { } value && TypeJson.BytesOf(value, int.MaxValue) > LongAnswer.BytesMin)
+            await LongAnswer.SendAsync(http, json, () => shown.Write(json, parameters));
+        else shown.Write(json, parameters);
         return await SendAsync(http, json, contentType: null);
     }
 

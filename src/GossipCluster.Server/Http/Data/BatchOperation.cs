@@ -28,6 +28,9 @@ internal struct BatchOperation
     /// <summary>True for <c>"if_none_match":"*"</c>: the write fails if the key exists.</summary>
     public bool OnlyCreates { get; private set; }
 
+    /// <summary>The ETag that the key of a delete must have, without its quotes.</summary>
+    public string? IfMatch { get; private set; }
+
     /// <summary>True if a replacement need not obey unique indexes.</summary>
     public bool AllowsDuplicates { get; private set; }
 
@@ -94,6 +97,7 @@ internal struct BatchOperation
         else if (name.SequenceEqual("delete"u8)) Delete = reader.GetBoolean();
         else if (name.SequenceEqual("replace"u8)) Replace = reader.GetBoolean();
         else if (name.SequenceEqual("if_none_match"u8) && reader.ValueTextEquals("*"u8)) OnlyCreates = true;
+        else if (name.SequenceEqual("if_match"u8) && !isNull) IfMatch = reader.GetString();
         else if (name.SequenceEqual("allow_duplicates"u8)) AllowsDuplicates = reader.GetBoolean();
         else if (name.SequenceEqual("identity"u8)) Identity = IdentityOf(reader.GetString());
         else if (name.SequenceEqual("context"u8)) Context = reader.GetString();

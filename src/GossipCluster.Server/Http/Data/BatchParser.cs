@@ -31,6 +31,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
     private static readonly Refusal Expired = Refusal.BadBatchEntry("The time in expires has passed.");
     private static readonly Refusal BadReplacement = Refusal.BadBatchEntry("\"replace\":true needs an op, and takes no context.");
     private static readonly Refusal BadCondition = Refusal.BadBatchEntry("In a batch, if_none_match needs \"replace\":true.");
+    private static readonly Refusal BadMatch = Refusal.BadBatchEntry("In a batch, if_match needs \"delete\":true.");
     private static readonly Refusal BadExemption = Refusal.BadBatchEntry("allow_duplicates needs \"replace\":true.");
     private static readonly Refusal BadIdentity =
         Refusal.BadBatchEntry("identity needs \"replace\":true, and the put of a document in an atomic bucket.");
@@ -115,6 +116,14 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
         _ => null,
     };
 
+    private static Refusal? ConditionsOf(in BatchOperation given, out Conditions conditions)
+    {
+        conditions = given.OnlyCreates ? IfMissing : default;
+        if (given.IfMatch is not { } tag) return null;
+
+        return given.Delete ? Conditions.Parse(tag == "*" ? tag : $"\"{tag.Trim('"')}\"", default, out conditions) : BadMatch;
+    }
+
     private Refusal TooMany() => new(413, "too-many-operations", $"The batch has more than {gateway.Options.BatchOperationsMax} operations. Split it into several requests.");
 
     private BatchEntry ParseEntry(ReadOnlyMemory<byte> json)
@@ -145,6 +154,7 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
 
         if (RefuseReplacement(given, context, type, operation) is { } badReplacement) return new BatchEntry(badReplacement);
         if (given.Replace) operation = given.ReplacementBy(operation);
+        if (ConditionsOf(given, out var conditions) is { } badCondition) return new BatchEntry(badCondition);
 
         var badContext = gateway.Decode(key, context, out var clock, out var seen);
         if (badContext is not null && (given.Op is null || StoreGateway.UsesContext(type.DataType))) return new BatchEntry(badContext);
@@ -179,7 +189,6 @@ internal sealed class BatchParser(StoreGateway gateway, RequestParameters parame
             Source = source,
         };
         var writeDecides = parameters.WritesDecide || properties.DecidesAll || (given.Replace && type.DataType != DataType.Limit);
-        var conditions = given.OnlyCreates ? IfMissing : default;
         return new(null, type, Write: conditions.ApplyTo(write, writeDecides));
     }
 

@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
@@ -13,7 +15,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Reads, changes and deletes single data. It only parses requests, calls the store and translates the result.</summary>
-internal sealed class DatatypeEndpoints(StoreGateway gateway)
+internal sealed class DatatypeEndpoints(StoreGateway gateway, ICluster cluster)
 {
     public const string Route = "/types/{type}/buckets/{bucket}/datatypes/{key}";
 
@@ -85,6 +87,8 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         };
         if (token is not null) http.Response.Headers[Answer.ContextHeader] = token;
         if (decides) http.Response.Headers[Answer.TimeHeader] = gateway.Now.ToString("O", CultureInfo.InvariantCulture);
+        if (decides && place.Type.DataType == DataType.Register && cluster.History.FenceMin is > 0 and var fence)
+            http.Response.Headers[Answer.FenceHeader] = fence.ToString(CultureInfo.InvariantCulture);
         if (reply is ReadReply.Found { ExpiresAt: { } end })
             http.Response.Headers[Answer.TimeToLiveHeader] = FullView.SecondsLeft(end, gateway.Now).ToString(CultureInfo.InvariantCulture);
         if (Refusal.Of(reply, place.Type.DataType) is { } refusal) return refusal;
@@ -161,7 +165,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway)
         Operation operation = Operation.Touch.Instance;
         string? context = null;
         if (!isTouch && Parse(place.Type, body.Bytes, form, out operation, out context) is { } badOperation) return badOperation;
-        if (gateway.Bodies.RefuseGrowth(operation) is { } noMemory) return noMemory;
+        if (gateway.Bodies.RefuseGrowth(operation, key) is { } noMemory) return noMemory;
 
         context ??= StoreGateway.TokenHeader(http.Request);
         if (gateway.Decode(key, context, out var observed, out var seen) is { } badToken && StoreGateway.UsesContext(type)) return badToken;

@@ -16,6 +16,9 @@ internal sealed class MemoryRoom(Func<(long Free, long Total)> measure, TimeProv
     private const long CollectIntervalMs = 10_000;
     private const long FreeingMs = 1000;
 
+    // From where memory is short to where it is full (MemoryUse).
+    private readonly long _reserveBytes = measure().Total / 10;
+
     private long _checkedAt = -CheckIntervalMs;
     private long _collectedAt = -CollectIntervalMs;
     private long _room;
@@ -44,6 +47,9 @@ internal sealed class MemoryRoom(Func<(long Free, long Total)> measure, TimeProv
             return room;
         }
     }
+
+    /// <summary>True if the node is not full yet, although it may refuse the data of clients.</summary>
+    public bool HasReserve => Bytes + _reserveBytes > 0;
 
     /// <summary>Why <see cref="Has"/> has returned false.</summary>
     public Shortage Shortage =>

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
+using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 using GossipCluster.Node.Http.Data.Types;
@@ -100,6 +102,13 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
 
     /// <summary>Refuses an operation that adds data while memory is short. Reads and removes continue.</summary>
     public Refusal? RefuseGrowth(Operation operation) => operation.AddsData && !memory.Has(0) ? Refuse() : null;
+
+    /// <summary>The same, but the lease and the records of a subscription may use the reserve. Its handler may free the memory.</summary>
+    public Refusal? RefuseGrowth(Operation operation, Key key) =>
+        operation.AddsData && !memory.Has(0) && !(IsOfSubscription(key) && memory.HasReserve) ? Refuse() : null;
+
+    private static bool IsOfSubscription(Key key) =>
+        key.Type == BucketType.OfSubscriptions || (key.Type == "registers" && key.Bucket == BucketType.OfSubscriptions);
 
     private Refusal Refuse()
     {

@@ -23,22 +23,41 @@ internal readonly record struct ValueAnswer(DataValue Value, RequestParameters P
 
         using var reserved = await ReplyMemory.OfProcess.ReserveAsync(http, Value, Parameters.Timeout);
         if (reserved is null && mayRefuse) return ReplyMemory.Busy;
-        await Show(http).ExecuteAsync(http);
+        await (TypeJson.BytesOf(Value, int.MaxValue) > LongAnswer.BytesMin ? StreamAsync(http) : Show(http).ExecuteAsync(http));
         return Results.Empty;
     }
 
     private Answer Show(HttpContext http)
     {
-        // The tag of a part would never match in a write.
-        if (Part is null) http.Response.Headers.ETag = Conditions.ETagOf(Value);
-
+        SetTag(http);
         var json = new JsonBuffer();
+        Write(json);
+        return Answer.Json(json, Status);
+    }
+
+    private async Task StreamAsync(HttpContext http)
+    {
+        SetTag(http);
+        http.Response.StatusCode = Status;
+        http.Response.ContentType = Negotiation.Json;
+        using var json = new JsonBuffer();
+        var answer = this;
+        await LongAnswer.SendAsync(http, json, () => answer.Write(json));
+    }
+
+    /// <summary>The tag of a part would never match in a write.</summary>
+    private void SetTag(HttpContext http)
+    {
+        if (Part is null) http.Response.Headers.ETag = Conditions.ETagOf(Value);
+    }
+
+    private void Write(JsonBuffer json)
+    {
         var context = Parameters.IncludeContext && TypeJson.Of(Value.Type).HasContext ? Token : null;
         if (Form != BodyForm.Operation) TypeJson.WriteValue(json, Value, allVersions: false);
         else if (Part is { } part) WritePart(json, part);
         else if (View is { } full) full.WriteDatum(json, Value, context, Parameters.AllVersions);
         else TypeJson.WriteDatum(json, Value, context, Parameters.AllVersions);
-        return Answer.Json(json, Status);
     }
 
     private void WritePart(JsonBuffer json, PartPlace part)

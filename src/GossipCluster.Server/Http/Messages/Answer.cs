@@ -26,6 +26,9 @@ internal sealed class Answer(int status, string contentType, ReadOnlyMemory<byte
     /// <summary>The time of the cluster, with which clients decide whether a lease has ended.</summary>
     public const string TimeHeader = "GossipCluster-Time";
 
+    /// <summary>After a restore, the least fencing number that a client may give to a lease.</summary>
+    public const string FenceHeader = "GossipCluster-Fence-Min";
+
     /// <summary>The header with <see cref="Refusal.Stock"/>.</summary>
     public const string StockHeader = "GossipCluster-Stock";
 

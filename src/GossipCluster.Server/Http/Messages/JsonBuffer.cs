@@ -9,6 +9,8 @@ namespace GossipCluster.Node.Http.Messages;
 /// <remarks>Strings are written as ASCII, like in Riak: <c>ü</c> becomes <c>\u00fc</c>. Riak's Erlang client fails on lists of keys that contain raw UTF-8.</remarks>
 internal sealed class JsonBuffer(int capacity = 0) : IDisposable
 {
+    private const int DrainedBytes = 64 << 10;
+
     // ASCII characters that need no escape in a JSON string.
     private static readonly SearchValues<byte> Plain = SearchValues.Create([.. Enumerable.Range(' ', 0x80 - ' ').Select(c => (byte)c).Where(c => c is not ((byte)'"' or (byte)'\\'))]);
 
@@ -17,6 +19,9 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
         SearchValues.Create([.. Enumerable.Range(' ', 0x100 - ' ').Where(c => c is not ('"' or '\\')).Select(c => (byte)c)]);
 
     private byte[] _bytes = LargeBytes.Rent(ArrayPool<byte>.Shared, Math.Max(capacity, 512));
+
+    /// <summary>Takes the bytes but the last one whenever the buffer is full, so that it does not grow.</summary>
+    public Action<ReadOnlyMemory<byte>>? Drain { get; set; }
 
     /// <summary>The number of bytes written.</summary>
     public int Length { get; private set; }
@@ -37,6 +42,7 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
     /// <summary>Appends bytes without escaping.</summary>
     public JsonBuffer Raw(ReadOnlySpan<byte> bytes)
     {
+        for (; Drain is not null && bytes.Length > DrainedBytes; bytes = bytes[DrainedBytes..]) Raw(bytes[..DrainedBytes]);
         bytes.CopyTo(Reserve(bytes.Length));
         Length += bytes.Length;
         return this;
@@ -145,6 +151,14 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
 
     private Span<byte> Reserve(int count)
     {
+        if (Drain is not null && Length >= DrainedBytes)
+        {
+            // Comma needs the last byte.
+            Drain(Written[..^1]);
+            _bytes[0] = _bytes[Length - 1];
+            Length = 1;
+        }
+
         if (_bytes.Length - Length < count)
         {
             var length = (int)Math.Min(Array.MaxLength, Math.Max((long)Length + count, 2L * _bytes.Length));

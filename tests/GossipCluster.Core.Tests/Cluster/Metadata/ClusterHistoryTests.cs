@@ -44,10 +44,12 @@ public sealed class ClusterHistoryTests
     public void The_stored_form_stays_and_may_get_more_fields()
     {
         var begun = New.Begin("b", family: 2, era: 7);
-        byte[] longer = [.. begun.ToValue(), 9];
+        var fenced = New.Begin("b", family: 2, era: 7, DateTimeOffset.UnixEpoch.AddMicroseconds(5));
+        byte[] longer = [.. fenced.ToValue(), 9];
         var table = MetadataTable.Empty.Merge(MetadataTable.Empty.Next(MetadataName.History, Author, longer));
 
         Assert.Equal("0100000000000000" + "0700000000000000" + "010162" + "010200000000000000", Convert.ToHexString(begun.ToValue()));
-        Assert.Equal(begun, ClusterHistory.In(table));
+        Assert.Equal([.. begun.ToValue(), 5], fenced.ToValue());
+        Assert.Equal(fenced, ClusterHistory.In(table));
     }
 }

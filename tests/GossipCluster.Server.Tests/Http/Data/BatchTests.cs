@@ -99,6 +99,23 @@ public class BatchTests(MemoryNode node) : BatchContract(node), IClassFixture<Me
         Assert.Equal(200, (await own.PostAsync("/batch", Batch([]).PadRight(replacement.Length))).Status);
     }
 
+    [Fact]
+    public async Task A_delete_can_have_a_condition_and_other_operations_cannot()
+    {
+        await using var own = new MemoryNode();
+        await own.InitializeAsync();
+        const string Key = """ "type":"documents","bucket":"b","key":"k" """;
+        await RunAsync(""" "op":{"put":{"a":1}} """);
+        var tag = JsonElement.Parse(await RunAsync(""" "read":true """)).GetProperty("etag").GetString();
+
+        Assert.Contains("if_match needs", await RunAsync($$""" "op":{"put":{} },"if_match":"{{tag}}" """), StringComparison.Ordinal);
+        Assert.Contains("\"status\":412", await RunAsync(""" "delete":true,"if_match":"0000000000000007" """), StringComparison.Ordinal);
+        Assert.Contains("\"status\":204", await RunAsync($$""" "delete":true,"if_match":"{{tag}}" """), StringComparison.Ordinal);
+        Assert.Contains("\"status\":404", await RunAsync(""" "read":true """), StringComparison.Ordinal);
+
+        async Task<string> RunAsync(string members) => Results(await own.PostAsync("/batch", Batch([$"{{{Key},{members}}}"])))[0];
+    }
+
     private static string Replacement(int elements)
     {
         var op = new { add_all = Enumerable.Range(0, elements).Select(number => $"{number}") };

@@ -121,11 +121,7 @@ public sealed class ExportsTests
         var all = new Dictionary<Key, DataValue>();
         while (true)
         {
-            if (part.Chunk is { } chunk)
-            {
-                foreach (var (key, value, _) in ExportedValue.AllIn(chunk)) all.Add(key, value);
-            }
-
+            foreach (var (key, value, _) in part.ReadValues()) all.Add(key, value);
             if (part.Next is not { } next) return all;
             part = world.Ask<ExportPart>(node, (shard, request) => shard.Parts.Exports.Continue(request, part.Export, next));
         }

@@ -1,0 +1,80 @@
+using System.Net;
+using GossipCluster.Client;
+using GossipCluster.MultiNode.TestKit;
+using static System.FormattableString;
+
+namespace GossipCluster.EndToEnd.Tests.Specs;
+
+/// <summary>A key of a fifth of the heap is sent in parts or refused clearly. No node runs out of memory.</summary>
+public sealed class LargeKeySpec : LimitedMemorySpec
+{
+    private const int HeapMiB = 256;
+    private const int PageCount = 100;
+    private const string Path = "/types/documents/buckets/b/datatypes/large";
+
+    private static readonly string Page = new('x', 500_000);
+
+    [Fact(DisplayName = "A node with a small heap backs up and returns a document of 50 MB, and refuses what it has no room for")]
+    public async Task A_large_document()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(1, SmallHeaps());
+        var node = cluster[0];
+        await node.Client.JsonAsync(HttpMethod.Post, Path, """{"put":{}}""", Cancel);
+        for (var page = 0; page < PageCount; page++) await EditAsync(node, Path, Invariant($"page{page}"), Page);
+        var folder = Directory.CreateTempSubdirectory("gossip-large-key-");
+        try
+        {
+            Assert.Equal(0, await ExitCodeAsync(node, "backup", "create", folder.FullName));
+            Assert.Equal(0, await ExitCodeAsync(node, "backup", "verify", folder.FullName));
+        }
+        finally
+        {
+            folder.Delete(recursive: true);
+        }
+
+        var reads = await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => TryReadAsync(node)));
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() => EditAsync(node, $"{Path}?returnbody=true", "title", "scans"));
+
+        Assert.Contains(PageCount, reads);
+        Assert.All(reads, pages => Assert.True(pages is null or PageCount));
+        Assert.Contains("enough free memory", refused.Message, StringComparison.Ordinal);
+        Assert.Equal(PageCount, await TryReadAsync(node));
+        await AssertNeverOutOfMemoryAsync(cluster);
+    }
+
+    [Fact(DisplayName = "Nodes with small heaps send a hash of 50 MB to a primary that has missed it")]
+    public async Task A_large_hash_is_repaired()
+    {
+        TakesLong();
+        var cluster = await StartCompleteAsync(3, SmallHeaps());
+        using var client = await ConnectAsync(cluster[0]);
+        await cluster[2].KillAsync();
+        for (var page = 0; page < PageCount; page++) Assert.Equal(":1", await client.RunAsync(Invariant($"HSET large f{page} {Page}")));
+        for (var page = 0; page < 80; page++) Assert.Equal("+OK", await client.RunAsync(Invariant($"SET other{page} {Page}")));
+
+        await cluster[2].RestartAsync();
+
+        await cluster[2].WaitReadyAsync(BarrierTimeout, Cancel);
+        await Eventually.EqualAsync(0, _ => ExitCodeAsync(cluster[2], "entropy"), Patience, Cancel);
+        await AssertNeverOutOfMemoryAsync(cluster);
+    }
+
+    private static ClusterPlan SmallHeaps() => new() { EnvironmentOf = _ => HeapOf(HeapMiB), Redis = true, Extra = ["--partitions", "8"] };
+
+    private static Task EditAsync(ClusterNode node, string path, string member, string text) =>
+        node.Client.JsonAsync(HttpMethod.Post, path, $$$"""{"set":{"/{{{member}}}":"{{{text}}}"}}""", Cancel);
+
+    /// <summary>Returns the number of members; null if the node has no memory for the answer now.</summary>
+    private static async Task<int?> TryReadAsync(ClusterNode node)
+    {
+        try
+        {
+            return (await node.Client.JsonAsync(HttpMethod.Get, Path, cancel: Cancel)).GetProperty("value").GetPropertyCount();
+        }
+        catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.ServiceUnavailable)
+        {
+            return null;
+        }
+    }
+}
