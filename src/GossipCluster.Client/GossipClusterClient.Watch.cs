@@ -7,15 +7,41 @@ namespace GossipCluster.Client;
 /// <content>Watches: changes as server-sent events. If a connection ends, the client continues on the next node.</content>
 public sealed partial class GossipClusterClient
 {
+    /// <summary>Ends the watches that are open when the application begins to stop. The web server would wait for their requests.</summary>
+    internal CancellationToken Stopping { get; set; }
+
     /// <inheritdoc/>
     public IAsyncEnumerable<WatchEvent> WatchAsync(DataKey key, WatchOptions? options = null, CancellationToken cancel = default) =>
-        FollowAsync(() => key.WatchPath, options, cancel);
+        FollowUntilStopAsync(() => key.WatchPath, options, cancel);
 
     /// <inheritdoc/>
     public IAsyncEnumerable<WatchEvent> WatchTypeAsync(string bucketType, WatchOptions? options = null, CancellationToken cancel = default)
     {
         ArgumentException.ThrowIfNullOrEmpty(bucketType);
-        return FollowAsync(() => $"/types/{Uri.EscapeDataString(bucketType)}/watch", options, cancel);
+        return FollowUntilStopAsync(() => $"/types/{Uri.EscapeDataString(bucketType)}/watch", options, cancel);
+    }
+
+    private async IAsyncEnumerable<WatchEvent> FollowUntilStopAsync(
+        Func<string> path, WatchOptions? options, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        // A loop that watches again must not spin until its own token is cancelled.
+        var stop = options is { OutlastsStop: true } || Stopping.IsCancellationRequested ? CancellationToken.None : Stopping;
+        using var either = stop.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(cancel, stop) : null;
+        await using var events = FollowAsync(path, options, either?.Token ?? cancel).GetAsyncEnumerator(CancellationToken.None);
+        while (await HasNextAsync()) yield return events.Current;
+
+        async ValueTask<bool> HasNextAsync()
+        {
+            try
+            {
+                return await events.MoveNextAsync();
+            }
+            catch (OperationCanceledException) when (either is { IsCancellationRequested: true })
+            {
+                cancel.ThrowIfCancellationRequested();
+                return false;
+            }
+        }
     }
 
     private async IAsyncEnumerable<WatchEvent> FollowAsync(

@@ -73,5 +73,8 @@ public sealed record WatchOptions
     /// <summary>Called each time that no node has accepted the watch, before the client waits and tries again.</summary>
     public Action? OnUnavailable { get; init; }
 
+    /// <summary>True if the watch goes on while the application stops, until its token is cancelled.</summary>
+    internal bool OutlastsStop { get; init; }
+
     internal string Query(bool snapshot) => QueryText.Of(("snapshot", snapshot ? "true" : null), ("prefix", string.IsNullOrEmpty(Prefix) ? null : Prefix));
 }

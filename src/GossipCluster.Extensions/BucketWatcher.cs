@@ -22,12 +22,13 @@ internal abstract partial class BucketWatcher(IGossipCluster store, DataKey buck
             isFailing = true;
         }
 
+        var watch = options with { OnUnavailable = () => Warn(null), OutlastsStop = true };
         while (!stoppingToken.IsCancellationRequested)
         {
             try
             {
                 await ReceiveAsync(new WatchEvent.Reset());
-                await foreach (var change in store.WatchAsync(bucket, options with { OnUnavailable = () => Warn(null) }, stoppingToken))
+                await foreach (var change in store.WatchAsync(bucket, watch, stoppingToken))
                 {
                     await ReceiveAsync(change);
                     if (change is WatchEvent.Position) isFailing = false;

@@ -12,6 +12,16 @@ internal sealed class ClassScope(Type type, DocumentJson json)
     /// <summary>Empty if the class has none.</summary>
     public string KeyPrefix => _prefix ?? string.Empty;
 
+    /// <summary>What tells its documents from others, in words. Subscriptions store this text. New subclasses do not change it.</summary>
+    public string Marks
+    {
+        get
+        {
+            var keys = KeyPrefix.Length == 0 ? "any key" : $"the key prefix \"{JsonEncodedText.Encode(KeyPrefix)}\"";
+            return _discriminator?.Own is { } own ? $"{keys} and the discriminator {own.GetRawText()}" : keys;
+        }
+    }
+
     /// <summary>False if nothing tells the documents of the class from others.</summary>
     public bool IsMarked => _prefix is not null || _discriminator is { MayBeMissing: false };
 

@@ -38,7 +38,12 @@ public static class GossipClusterClientExtensions
         configure?.Invoke(settings);
 
         var (services, check) = (builder.Services, $"gossipcluster_{name}");
-        services.AddKeyedSingleton<IGossipCluster>(key, (_, _) => new GossipClusterClient((change ?? (options => options))(settings.ToOptions(name))));
+        services.AddKeyedSingleton<IGossipCluster>(key, (provider, _) =>
+        {
+            var options = settings.ToOptions(name);
+            var lifetime = provider.GetService<IHostApplicationLifetime>();
+            return new GossipClusterClient(change?.Invoke(options) ?? options) { Stopping = lifetime?.ApplicationStopping ?? default };
+        });
         if (!settings.DisableTracing) services.AddOpenTelemetry().WithTracing(traces => traces.AddSource(GossipClusterClient.TelemetryName));
         if (!settings.DisableMetrics) services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter(GossipClusterClient.TelemetryName));
         if (!settings.DisableHealthChecks && builder.Properties.TryAdd(check, true))

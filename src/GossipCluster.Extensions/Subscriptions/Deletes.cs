@@ -1,3 +1,4 @@
+using System.Net;
 using GossipCluster.Client;
 
 namespace GossipCluster.Extensions.Subscriptions;
@@ -20,15 +21,25 @@ internal sealed class Deletes(IGossipCluster store, string bucketType)
     {
         if (!_isPlain && await Enqueue(id, etag, cancel).WaitAsync(cancel)) return true;
 
+        var key = new DataKey(bucketType, id.Bucket, id.Key);
+        if (!id.FitsPath) return await TryInBatchAsync(key, etag, cancel);
         try
         {
-            await store.DeleteWithAsync(new DataKey(bucketType, id.Bucket, id.Key), new WriteOptions { IfMatch = etag }, cancel);
+            await store.DeleteWithAsync(key, new WriteOptions { IfMatch = etag }, cancel);
             return true;
         }
         catch (GossipClusterException refused) when (refused.IsConditionFailed)
         {
             return false;
         }
+    }
+
+    private async Task<bool> TryInBatchAsync(DataKey key, string etag, CancellationToken cancel)
+    {
+        var result = (await store.BatchAsync([new(key, Operation: null) { DeletesIfMatch = etag }], cancel))[0];
+        if (result.IsDone) return true;
+
+        return result.Status == (int)HttpStatusCode.PreconditionFailed ? false : throw result.ToException();
     }
 
     /// <summary>The result is false if the batch was refused, for which any of its documents can be the cause.</summary>

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using GossipCluster.Client;
@@ -13,6 +12,9 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
 
     private readonly ClassScope _class = documents.ScopeOf<T>();
     private readonly Deletes _deletes = new(store, subscription.BucketType);
+
+    /// <inheritdoc cref="ClassScope.Marks"/>
+    public string Purpose => _class.Marks;
 
     public IAsyncEnumerable<WatchEvent> WatchAsync(WatchOptions options, CancellationToken cancel)
     {
@@ -84,11 +86,7 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
     private Reading ReadingOf(Notice notice, BatchResult result)
     {
         if (result.IsDone) return ReadingOf(notice, result.Body.GetProperty("value")) with { ETag = TextOf(result, "etag") };
-        if (result.Status == (int)HttpStatusCode.NotFound) return new Reading(notice);
-
-        var failure = result.Status < (int)HttpStatusCode.InternalServerError ? Failure.Refused : Failure.Unavailable;
-        var title = TextOf(result, "title");
-        return new Reading(notice) { Error = new GossipClusterException(failure, result.Body.GetRawText()) { Title = title } };
+        return result.IsMissing ? new Reading(notice) : new Reading(notice) { Error = result.ToException() };
     }
 
     private static string? TextOf(BatchResult result, string name) =>
@@ -119,8 +117,17 @@ internal sealed class DocumentSource<T>(IGossipCluster store, SubscriptionId sub
         return TagOf(id, present.Value) == handled.Tag && await _deletes.TryAsync(id, present.ETag!, cancel);
     }
 
-    private Task<Datum<JsonElement>> DecideAsync(Notice notice, CancellationToken cancel) =>
-        store.ReadJsonAsync(KeyOf(notice.Id), new ReadOptions { Decides = true, AtLeast = notice.Context }, cancel);
+    private async Task<Datum<JsonElement>> DecideAsync(Notice notice, CancellationToken cancel)
+    {
+        var key = KeyOf(notice.Id);
+        if (notice.Id.FitsPath) return await store.ReadJsonAsync(key, new() { Decides = true, AtLeast = notice.Context }, cancel);
+
+        var result = (await store.BatchAsync([new(key, Operation: null) { Context = notice.Context, Decides = true }], cancel))[0];
+        if (result.IsMissing) return new Datum<JsonElement>(Exists: false, default, Context: null);
+        if (!result.IsDone) throw result.ToException();
+
+        return new Datum<JsonElement>(Exists: true, result.Body.GetProperty("value"), Context: null) { ETag = TextOf(result, "etag") };
+    }
 
     private Tag TagOf(DocumentId id, JsonElement value) =>
         value.ValueKind == JsonValueKind.Object && _class.Selects(id.Key, value) ? Tag.Of(value) : Tag.Absent;

@@ -12,10 +12,13 @@ namespace GossipCluster.Extensions.Subscriptions;
 /// <remarks>
 /// A record is an element of one of 64 sets (pages) in an atomic bucket: the document's name, followed by the tag. Pages have fixed keys,
 /// so deciding reads find all records. A listing of keys could miss the latest ones.
+/// The set with the fencing number also has the purpose: which documents the records are about. A worker for other documents would take
+/// every record for a delete. Records of version 0.6 have no purpose, and get that of their next worker.
 /// </remarks>
-internal sealed class Records(IGossipCluster store, SubscriptionId subscription)
+internal sealed class Records(IGossipCluster store, SubscriptionId subscription, string? purpose = null)
 {
     private const string FenceKey = "fence";
+    private const string PurposePrefix = "for ";
     private const int PageCount = 64;
     private const int AttemptsMax = 3;
     private const int PausesMax = 60;
@@ -32,6 +35,10 @@ internal sealed class Records(IGossipCluster store, SubscriptionId subscription)
 
     public async Task<bool> ExistAsync(CancellationToken cancel) => (await ReadAsync(FenceKey, cancel)).Exists;
 
+    /// <summary>False if they have no purpose yet.</summary>
+    /// <exception cref="InvalidOperationException">They have another purpose.</exception>
+    public async Task<bool> HavePurposeAsync(CancellationToken cancel) => CheckPurpose(await ReadAsync(FenceKey, cancel));
+
     /// <summary>Stores the fencing number, which makes all later writes of earlier holders fail.</summary>
     public async Task ClaimAsync(Lease lease, CancellationToken cancel)
     {
@@ -40,10 +47,17 @@ internal sealed class Records(IGossipCluster store, SubscriptionId subscription)
         var present = await store.Leases.ReadAsync(lease.Bucket, lease.Key, cancel);
         if (present?.Fence != lease.Fence) throw TakenOver();
 
+        var fence = Operation.Add(Invariant($"{lease.Fence} {Guid.NewGuid():N}"));
+        if (purpose is not null)
+        {
+            CheckPurpose(before);
+            fence.Add($"{PurposePrefix}{purpose}");
+        }
+
         AtomicItem[] claim =
         [
             new(FenceKey) { Deletes = true, IfMatch = before.ETag },
-            new(FenceKey, Operation.Add(Invariant($"{lease.Fence} {Guid.NewGuid():N}"))),
+            new(FenceKey, fence),
             new(FenceKey),
         ];
         var results = await store.AtomicBatchAsync(SubscriptionId.Home, subscription.Stored, claim, idempotencyKey: null, cancel);
@@ -70,6 +84,19 @@ internal sealed class Records(IGossipCluster store, SubscriptionId subscription)
     public async Task DeleteAsync(CancellationToken cancel)
     {
         foreach (var key in Pages.Append(FenceKey)) await WriteAsync([new(key) { Deletes = true }], cancel);
+    }
+
+    private bool CheckPurpose(Datum<JsonElement> fence)
+    {
+        if (!fence.Exists) return false;
+
+        var element = SetType.Parse(fence.Value).FirstOrDefault(one => one.StartsWith(PurposePrefix, StringComparison.Ordinal));
+        if (element?[PurposePrefix.Length..] is not { } stored) return false;
+        if (stored == purpose) return true;
+
+        throw new InvalidOperationException(
+            $"The subscription {subscription.Name} is for documents with {stored}, but this handler is for those with {purpose}. "
+            + "Give it another name, or first call DeleteSubscriptionAsync.");
     }
 
     private async ValueTask LoadPageAsync(string page, CancellationToken cancel)

@@ -18,6 +18,10 @@ public sealed record SubscriptionOptions
     /// <value>1 ms to 1 day, in real time. Default: 1 s.</value>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>How long running calls may go on when the application stops. Then their token is cancelled.</summary>
+    /// <value>0 to 1 day, in real time. Default: 10 s, a third of the time that .NET and Kubernetes allow for a stop.</value>
+    public TimeSpan StopTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>The health check is degraded if a document has waited for longer.</summary>
     /// <value>1 ms to 1 day. Default: 1 minute.</value>
     public TimeSpan BacklogAgeMax { get; init; } = TimeSpan.FromMinutes(1);
@@ -35,6 +39,7 @@ public sealed record SubscriptionOptions
         if (ConcurrencyMax is < 1 or > 1024) return $"{nameof(ConcurrencyMax)} must be from 1 to 1,024.";
         if (LeaseDuration is { TotalSeconds: < 1 } or { TotalDays: > 1 }) return $"{nameof(LeaseDuration)} must be from 1 second to 1 day.";
         if (!IsDelay(RetryDelay)) return $"{nameof(RetryDelay)} must be from 1 ms to 1 day.";
+        if (StopTimeout is { Ticks: < 0 } or { TotalDays: > 1 }) return $"{nameof(StopTimeout)} must be from 0 to 1 day.";
         return IsDelay(BacklogAgeMax) ? null : $"{nameof(BacklogAgeMax)} must be from 1 ms to 1 day.";
     }
 

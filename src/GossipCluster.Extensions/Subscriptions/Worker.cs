@@ -21,21 +21,28 @@ internal sealed class Worker<T>(
     private readonly Channel<Reading> _opened = Channel.CreateBounded<Reading>(options.ConcurrencyMax);
     private readonly Channel<(Notice Notice, Tag Tag)> _handled = Channel.CreateBounded<(Notice, Tag)>(2 * Backlog.BatchCountMax);
 
-    /// <summary>Runs until it is cancelled or a step fails.</summary>
-    public async Task RunAsync(long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken cancel)
+    /// <summary>Runs until it is stopped or cancelled, or a step fails. After a stop, running calls get time to finish.</summary>
+    public async Task RunAsync(
+        long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken stop, CancellationToken cancel)
     {
-        using var working = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var calling = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        using var working = CancellationTokenSource.CreateLinkedTokenSource(cancel, stop);
         using var closing = new CancellationTokenSource();
         var closer = CloseAsync(closing.Token);
 
         // One batch is read and opened while the handlers take another.
         Task[] steps =
         [
-            .. Enumerable.Range(0, options.ConcurrencyMax).Select(_ => HandleAsync(fence, handle, working.Token)),
+            .. Enumerable.Range(0, options.ConcurrencyMax).Select(_ => HandleAsync(fence, handle, working.Token, calling.Token)),
             OpenAsync(working.Token), OpenAsync(working.Token), TickAsync(working.Token), WatchAsync(working.Token),
         ];
         var ended = await Task.WhenAny([closer, .. steps]);
         await working.CancelAsync();
+
+        // A call that is cancelled after it has sent its mail would be repeated by the next worker.
+        if (stop.IsCancellationRequested)
+            await Task.WhenAll(steps).WaitAsync(options.StopTimeout, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await calling.CancelAsync();
 
         // A call that ignores its token must not keep the lease for ever.
         await Task.WhenAll(steps).WaitAsync(options.LeaseDuration, CancellationToken.None)
@@ -53,6 +60,7 @@ internal sealed class Worker<T>(
         var watch = new WatchOptions
         {
             RetryAfter = options.RetryDelay,
+            OutlastsStop = true,
             OnUnavailable = () => status.Interrupted(new GossipClusterException(Failure.Unavailable, "No node sends the change feed.")),
         };
         await foreach (var received in options.Rules.EventsOf(() => source.WatchAsync(watch, cancel)))
@@ -113,11 +121,12 @@ internal sealed class Worker<T>(
         backlog.Postpone(reading.Notice, hasFailed: false);
     }
 
-    private async Task HandleAsync(long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken cancel)
+    private async Task HandleAsync(
+        long fence, Func<ChangedDocument<T>, CancellationToken, Task> handle, CancellationToken stop, CancellationToken cancel)
     {
         while (true)
         {
-            var reading = await _opened.Reader.ReadAsync(cancel);
+            var reading = await _opened.Reader.ReadAsync(stop);
             try
             {
                 var changed = source.Parse(reading, fence);

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Extensions.Subscriptions;
+using static System.Net.HttpStatusCode;
 
 namespace GossipCluster.Extensions.Tests.Subscriptions;
 
@@ -64,6 +67,39 @@ public sealed class DeletesTests : ApplicationTest
         await subscriber.WaitIdleAsync();
         Assert.False((await Documents.ReadAsync("b", "mail2", cancel: Cancel)).Exists);
         Assert.Equal(0, _requests);
+    }
+
+    [Theory]
+    [InlineData(Type, "b", "a\0b")]
+    [InlineData(Type, "b\0", "k")]
+    [InlineData("documents", "b", "a\0b")]
+    public async Task A_document_that_no_path_can_name_is_deleted_and_its_delete_is_reported(string type, string bucket, string key)
+    {
+        await Node.Client.CreateAtomicTypeAsync(Type, "document", Cancel);
+        using var client = ClientThrough(request => Task.FromResult(
+            request.RequestUri!.PathAndQuery.Contains("%00", StringComparison.Ordinal) ? new HttpResponseMessage(BadRequest) : null));
+        var calls = new ConcurrentQueue<string>();
+        await WriteAsync("1");
+        await using var subscriber = await Subscriber.StartAsync<Note>(client, HandleAsync, type, bucket: null);
+
+        await SoonAsync("1 False, 2 True", () => Task.FromResult(string.Join(", ", calls)));
+        await subscriber.WaitIdleAsync();
+        await WriteAsync("stays");
+        await SoonAsync(3, () => Task.FromResult(calls.Count));
+        await SendAsync(new { type, bucket, key, delete = true });
+
+        await SoonAsync("1 False, 2 True, stays False,  True", () => Task.FromResult(string.Join(", ", calls)));
+
+        async Task HandleAsync(ChangedDocument<Note> changed)
+        {
+            if (changed.Value?.Text == "1") await WriteAsync("2");
+            calls.Enqueue($"{changed.Value?.Text} {changed.Value?.Text != "stays" && await changed.DeleteAsync(Cancel)}");
+        }
+
+        Task WriteAsync(string text) => SendAsync(new { type, bucket, key, op = new { put = new { text } } });
+
+        Task SendAsync(object one) =>
+            client.JsonAsync(HttpMethod.Post, "/batch", JsonSerializer.Serialize(new { operations = new[] { one } }), Cancel);
     }
 
     /// <summary>Returns the ETag that all these documents have.</summary>

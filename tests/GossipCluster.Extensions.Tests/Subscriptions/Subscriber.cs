@@ -23,12 +23,12 @@ internal sealed class Subscriber(IHost host, RecordedLog log) : IAsyncDisposable
 
     public static async Task<Subscriber> StartAsync<T>(
         IGossipCluster store, Func<ChangedDocument<T>, Task> handle, string type = "documents", string? bucket = "b",
-        SubscriptionRules? rules = null)
+        SubscriptionRules? rules = null, TimeSpan stopTimeout = default)
         where T : class
     {
         var log = new RecordedLog();
         var options = new SubscriptionOptions { RetryDelay = TimeSpan.FromMilliseconds(10), BacklogAgeMax = TimeSpan.FromSeconds(2) };
-        if (rules is not null) options = options with { Rules = rules };
+        options = options with { Rules = rules ?? options.Rules, StopTimeout = stopTimeout };
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(store).AddSingleton(handle).AddSingleton<ILoggerProvider>(log);
         builder.Services.AddGossipClusterSubscription<T, Handler<T>>(Name, type, bucket, options);

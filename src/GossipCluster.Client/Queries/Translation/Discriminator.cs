@@ -9,6 +9,9 @@ namespace GossipCluster.Client.Queries;
 /// <param name="MayBeMissing">True if the class itself is written without the member.</param>
 internal sealed record Discriminator(string Name, JsonElement[] Values, bool MayBeMissing)
 {
+    /// <summary>The value of the class itself; null if it has none.</summary>
+    public JsonElement? Own { get; init; }
+
     /// <summary>Null if the type is in no hierarchy.</summary>
     public static Discriminator? Of(Type type, DocumentJson json)
     {
@@ -18,8 +21,9 @@ internal sealed record Discriminator(string Name, JsonElement[] Values, bool May
         var listed = contract.PolymorphismOptions?.DerivedTypes.Where(one => one.TypeDiscriminator is not null).ToList() ?? [];
         var own = json.ClassOf(type).Discriminators.Where(one => one.Key == name).Select(one => Scalars.Of(one.Value)).ToList();
         var values = own.Concat(listed.Select(ValueOf)).DistinctBy(value => value.GetRawText(), StringComparer.Ordinal);
-        var isNamed = own.Count > 0 || listed.Exists(one => one.DerivedType == type);
-        return new Discriminator(name, [.. values.OrderBy(one => one.GetRawText(), StringComparer.Ordinal)], !isNamed && !type.IsAbstract);
+        var named = own.Concat(listed.Where(one => one.DerivedType == type).Select(ValueOf)).Cast<JsonElement?>().FirstOrDefault();
+        JsonElement[] sorted = [.. values.OrderBy(one => one.GetRawText(), StringComparer.Ordinal)];
+        return new Discriminator(name, sorted, MayBeMissing: named is null && !type.IsAbstract) { Own = named };
     }
 
     public static JsonElement ValueOf(JsonDerivedType derived) =>
