@@ -8,8 +8,10 @@ internal static class LossPreview
 {
     private const string Unchecked = "This node runs an older version, and has not checked whether the other copies are reachable.";
 
-    public static CommandArgument Yes { get; } =
-        new("--yes", "Do not ask before an unreachable node is removed. Without a terminal, the command never asks.", ArgumentKind.Flag);
+    public static CommandArgument Yes { get; } = new(
+        "--yes",
+        "Do not ask if a node is unreachable, or if the data may not fit. Without a terminal, the command never asks.",
+        ArgumentKind.Flag);
 
     /// <summary>Why the automatic removal would not carry out a plan; null from an older node.</summary>
     public static string[]? RisksOf(JsonElement plan) => plan.TryGetProperty("risks", out var risks) ? risks.As<string[]>() : null;
@@ -26,9 +28,15 @@ internal static class LossPreview
         run.Output.Progress($"Warning: {cluster.Node} cannot reach {names}. Writes that only {loss}.");
         var risks = plan is { } known ? RisksOf(known) ?? [Unchecked] : [];
         foreach (var risk in risks) run.Output.Progress($"Warning: {risk}");
+        await RequireYesAsync(run, $"Type yes to remove {names}: ", cancel);
+    }
+
+    /// <exception cref="CommandException">A person was asked, and has not agreed.</exception>
+    public static async Task RequireYesAsync(CommandRun run, string question, CancellationToken cancel)
+    {
         if (run.Has(Yes)) return;
 
-        var answer = await run.Output.AskAsync($"Type yes to remove {names}: ", cancel);
+        var answer = await run.Output.AskAsync(question, cancel);
         if (answer is not null && !answer.Trim().Equals("yes", StringComparison.OrdinalIgnoreCase))
             throw new CommandException("The ring is unchanged.");
     }

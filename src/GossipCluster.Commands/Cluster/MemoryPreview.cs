@@ -35,13 +35,14 @@ internal static class MemoryPreview
         output.Line(memory.Warning is { } warning ? $"{warning} {Remedy}" : "The data fits into memory.");
     }
 
-    /// <summary>Warns if a change would fill a member. It never asks a question, because a script could not answer it.</summary>
+    /// <summary>Warns if a change would fill a member. On a terminal, a person can then prevent the change.</summary>
     /// <param name="run">The command.</param>
     /// <param name="planned">The result of <see cref="PlanAsync"/>.</param>
+    /// <param name="asks">True to wait for a yes, unless the command has <c>--yes</c>. Otherwise, the person gets time to cancel.</param>
     /// <param name="cancel">Stops the command before the change.</param>
     /// <returns>The warning; null if there is none.</returns>
-    /// <exception cref="CommandException">The command has <see cref="IfFits"/>, and the data may not fit.</exception>
-    public static async Task<string?> WarnAsync(CommandRun run, JsonElement? planned, CancellationToken cancel)
+    /// <exception cref="CommandException">The command has <see cref="IfFits"/>, and the data may not fit. Or the answer is no.</exception>
+    public static async Task<string?> WarnAsync(CommandRun run, JsonElement? planned, bool asks, CancellationToken cancel)
     {
         if (planned is not { } plan) return null;
 
@@ -54,6 +55,12 @@ internal static class MemoryPreview
 
         run.Output.Progress($"Warning: {warning}");
         if (!run.Output.IsWatched || plan.GetProperty("moved").GetInt32() == 0) return warning;
+
+        if (asks)
+        {
+            await LossPreview.RequireYesAsync(run, $"{Remedy} Type yes to change the ring anyway: ", cancel);
+            return warning;
+        }
 
         run.Output.Progress($"{Remedy} The ring changes in {TimeToCancel.TotalSeconds:0} s. To leave it as it is, press Ctrl-C.");
         await Task.Delay(TimeToCancel, cancel);

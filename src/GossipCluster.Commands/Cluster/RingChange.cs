@@ -35,7 +35,7 @@ internal static class RingChange
         name ??= await ReceiverAsync(run, cancel);
         var planned = weight is null ? name : $"{name}:{weight}";
         var plan = await MemoryPreview.PlanAsync(run, $"{change}={Uri.EscapeDataString(planned)}", cancel);
-        var warning = await MemoryPreview.WarnAsync(run, plan, cancel);
+        var warning = await MemoryPreview.WarnAsync(run, plan, asks: change == "leave", cancel);
         if (change == "leave") await LossPreview.ConfirmAsync(run, plan, member => member.Name == name, cancel);
 
         var method = weight is null ? HttpMethod.Post : HttpMethod.Put;
@@ -49,7 +49,7 @@ internal static class RingChange
     public static async Task<int> RemoveRegionAsync(CommandRun run, string region, CancellationToken cancel)
     {
         var plan = await MemoryPreview.PlanAsync(run, $"leave_region={Uri.EscapeDataString(region)}", cancel);
-        var warning = await MemoryPreview.WarnAsync(run, plan, cancel);
+        var warning = await MemoryPreview.WarnAsync(run, plan, asks: true, cancel);
         await LossPreview.ConfirmAsync(run, plan, member => member.Region == region, cancel);
 
         var accepted = await run.Node.JsonAsync(HttpMethod.Post, $"/cluster/regions/{Uri.EscapeDataString(region)}/leave", null, cancel);

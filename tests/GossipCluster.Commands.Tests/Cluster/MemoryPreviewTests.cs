@@ -66,9 +66,22 @@ public sealed class MemoryPreviewTests
             if (line.Contains("Ctrl-C", StringComparison.Ordinal)) interrupt.Cancel();
         };
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cluster.RunAsync("cluster leave", ("NAME", "n3")));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => cluster.RunAsync("ring weight", ("NAME", "n3"), ("W", "9")));
 
         Assert.Empty(cluster.Changes);
+    }
+
+    [Theory]
+    [InlineData("no", "--output", 0)]
+    [InlineData("yes", "--output", 1)]
+    [InlineData("no", "--yes", 1)]
+    public async Task A_person_at_a_terminal_is_asked_before_a_node_leaves(string typed, string option, int changes)
+    {
+        var cluster = new ScriptedCluster(new ScriptedNode(1)) { Memory = Tight, IsWatched = true, Typed = typed };
+
+        var (code, _) = await cluster.RunAsync("cluster leave", ("NAME", "n3"), (option, "text"));
+
+        Assert.Equal((changes, changes == 1), (cluster.Changes.Count, code == ExitCode.Done));
     }
 
     [Fact]
