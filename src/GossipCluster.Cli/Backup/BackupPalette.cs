@@ -149,7 +149,18 @@ internal static class BackupPalette
 
     private static void Show(CommandRun run, KeyContent key, bool? isPart)
     {
-        if (run.IsJson) run.JsonLine(new { key = key.Key, type = key.Datatype, value = key.Value, part = isPart });
-        else run.Output.Line($"{(key.Key.Any(char.IsControl) ? JsonSerializer.Serialize(key.Key) : key.Key)}  {key.Value.GetRawText()}");
+        // A part of a stream could not be told from a list.
+        var redis = isPart is null || key.Type != RedisTypes.Atomic ? RedisView.Of(key) : null;
+        if (run.IsJson)
+        {
+            run.JsonLine(new
+            {
+                key = key.Key, type = key.Datatype, value = key.Value, part = isPart, redis_type = redis?.Type, redis_value = redis?.Value,
+            });
+            return;
+        }
+
+        var name = key.Key.Any(char.IsControl) ? JsonSerializer.Serialize(key.Key) : key.Key;
+        run.Output.Line($"{name}  {(redis?.Value ?? key.Value).GetRawText()}");
     }
 }

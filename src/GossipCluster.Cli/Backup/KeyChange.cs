@@ -24,20 +24,21 @@ internal sealed record KeyChange(string Key, string? Now, string? Backup)
     /// <param name="now">The key in the cluster; null if it does not exist.</param>
     public static KeyChange? Between(KeyContent old, KeyContent? now)
     {
-        if (now is null) return new KeyChange(old.Key, null, Shorten(old.Value));
+        if (now is null) return new KeyChange(old.Key, null, Shorten(RedisView.ValueOf(old)));
         if (old.IsSameAs(now)) return null;
 
         if (!old.HasValueOf(now))
         {
-            var skipped = old.IsComparableTo(now) ? BytesToSkip(now.Value, old.Value) : 0;
-            return new KeyChange(old.Key, Shorten(now.Value, skipped), Shorten(old.Value, skipped));
+            var (present, past) = (RedisView.ValueOf(now), RedisView.ValueOf(old));
+            var skipped = old.IsComparableTo(now) ? BytesToSkip(present, past) : 0;
+            return new KeyChange(old.Key, Shorten(present, skipped), Shorten(past, skipped));
         }
 
         if (old.Initial != now.Initial) return new KeyChange(old.Key, $"initial stock {now.Initial}", $"initial stock {old.Initial}");
         return new KeyChange(old.Key, now.DescribeExpiry(), old.DescribeExpiry());
     }
 
-    public static KeyChange DeleteOf(KeyContent now) => new(now.Key, Shorten(now.Value), null);
+    public static KeyChange DeleteOf(KeyContent now) => new(now.Key, Shorten(RedisView.ValueOf(now)), null);
 
     /// <summary>If two values begin alike, the text starts shortly before their first difference.</summary>
     private static int BytesToSkip(JsonElement one, JsonElement other)

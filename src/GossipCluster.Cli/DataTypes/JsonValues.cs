@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Unicode;
 using GossipCluster.Core.Data.Redis;
 
 namespace GossipCluster.Cli.DataTypes;
@@ -32,6 +34,10 @@ internal static class JsonValues
         : json.ValueKind == JsonValueKind.Object && json.GetPropertyCount() == 1 && json.TryGetProperty("base64", out var text)
             && text.ValueKind == JsonValueKind.String && text.TryGetBytesFromBase64(out var bytes) ? bytes
         : throw Wrong(json, what, """a string or {"base64":"…"}""");
+
+    /// <summary>The reverse of <see cref="Bytes"/>.</summary>
+    public static JsonNode Of(ReadOnlySpan<byte> bytes) =>
+        Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : new JsonObject { ["base64"] = Convert.ToBase64String(bytes) };
 
     public static JsonElement.ArrayEnumerator Items(JsonElement json, string what) =>
         json.ValueKind == JsonValueKind.Array ? json.EnumerateArray() : throw Wrong(json, what, "an array");

@@ -10,6 +10,7 @@ namespace GossipCluster.Cli.Transfer;
 internal sealed class FileIndexes
 {
     private readonly Dictionary<StoredType, string[]> _missing = [];
+    private readonly HashSet<(string Type, string Index)> _present = [];
 
     public IEnumerable<string> Notes => _missing.Select(type =>
         $"The bucket type {Excerpt.Quote(type.Key.Name)} lacks indexes that the file names: {string.Join(", ", type.Value)}. "
@@ -25,8 +26,13 @@ internal sealed class FileIndexes
             throw new InvalidDataException($"indexes {conflict}.");
     }
 
+    /// <summary>The indexes that the bucket types of the file have, and perhaps those that the import declares.</summary>
+    public IEnumerable<(string Type, string Index)> All(bool withMissing) =>
+        withMissing ? _present.Union(_missing.SelectMany(type => type.Value, (type, index) => (type.Key.Name, index))) : _present;
+
     public void Add(ImportKey key)
     {
+        foreach (var index in key.Type.Indexes ?? []) _present.Add((key.Type.Name, index));
         if (key.Key.Indexes is not { } named) return;
 
         string[] all = [.. _missing.GetValueOrDefault(key.Type, []), .. named];

@@ -20,7 +20,8 @@ internal sealed record ImportKey(FileKey Key, StoredType Type, RedisEntry? Redis
 /// <param name="findType">Asks the cluster for the bucket type of a key; null if it has none of that name.</param>
 internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationToken, Task<StoredType?>> findType)
 {
-    private const int ProblemsMax = 20;
+    public const int ProblemsMax = 20;
+
     private const int TypesMax = 1_000;
 
     private readonly Dictionary<string, StoredType?> _types = new(StringComparer.Ordinal);
@@ -59,6 +60,17 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
     /// <summary>Sentences about what the import has guessed, and what it ignores.</summary>
     public IReadOnlyList<string> Notes { get; private set; } = [];
 
+    /// <summary>What the numbers of places count, such as "line".</summary>
+    public string Unit => _unit;
+
+    /// <summary>The message that refuses the file.</summary>
+    public string Describe(IReadOnlyList<(long Line, string Cause)> problems)
+    {
+        var lines = problems.OrderBy(problem => problem.Line).Select(problem => $"{_unit} {problem.Line}: {Printable.Line(problem.Cause)}");
+        var more = problems.Count == ProblemsMax ? "\nThere may be more problems." : string.Empty;
+        return $"Nothing was imported from {source.Path}:\n{string.Join('\n', lines)}{more}";
+    }
+
     /// <summary>Reads the whole file.</summary>
     /// <exception cref="CommandException">The file has problems. The message lists the first ones.</exception>
     public async Task CheckAsync(Action<ImportKey> accepted, CancellationToken cancel)
@@ -80,11 +92,8 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         if (_problems.Count == 0 && !source.HasChanged) return;
         if (!hasKeys && FileKinds.OfText(source.Path, takesAnyJson: Documents is not null) is { } kind)
             throw new CommandException($"Nothing was imported. {kind}");
-        var lines = _problems.OrderBy(problem => problem.Line)
-            .Select(problem => $"{_unit} {problem.Line}: {Printable.Line(problem.Cause)}");
         throw new CommandException(_problems.Count == 0 ? $"Nothing was imported, because another program is writing {source.Path}."
-            : $"Nothing was imported from {source.Path}:\n{string.Join('\n', lines)}"
-                + (_problems.Count == ProblemsMax ? "\nThere may be more problems." : string.Empty)
+            : Describe(_problems)
                 + (repeated.Count > 0 && Documents is not null ? $"\n{DocumentLayout.DuplicateAdvice}" : string.Empty)
                 + (_hasNames || Documents is not null ? string.Empty : $"\n{DocumentLayout.Advice}"));
     }

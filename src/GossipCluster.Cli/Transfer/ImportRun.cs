@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Transfer.Redis;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
@@ -53,6 +54,8 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
             if (HasExpired(key)) expired++;
         }, cancel);
         foreach (var note in file.MayCreateTypes ? file.Notes : file.Notes.Concat(indexes.Notes)) progress(note);
+        var unique = new UniqueImport(node, Times, _time);
+        await unique.CheckAsync(file, file.KeysAsync(cancel).Where(key => !HasExpired(key)), indexes.All(file.MayCreateTypes), cancel);
         using var writer = new KeyWriter(node, Times, progress) { Clock = _time };
         _writer = writer;
         await using var redis = file.HasRedisKeys ? await RedisTarget.ConnectAsync(node, writer, RedisAddress, Times, cancel) : null;
@@ -63,14 +66,25 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
         _written.Total = checkedKeys.Count - expired;
         var replacer = new KeyReplacer(node, writer, Times, _written);
         var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelMax, CancellationToken = cancel };
-        await Parallel.ForEachAsync(GroupsAsync(cancel), options, async (keys, stop) =>
+        await Parallel.ForEachAsync(GroupsAsync(unique, cancel), options, async (keys, stop) =>
         {
             file.RequireUnchanged();
             if (keys[0].Redis is null) await replacer.ReplaceAsync(keys[0].Type, [.. keys.Select(key => key.Key)], stop);
             else await Task.WhenAll(keys.Select(key => WriteAsync(redis!, key, stop)));
         });
+        await unique.WriteWaitingAsync(keys => WriteUncheckedAsync(keys, cancel), _written, cancel);
         await queries.RunAsync(cancel);
         return (_written.Count, _expired);
+    }
+
+    /// <summary>Only an administrator of the bucket may do this. No duplicates remain once all these documents are written.</summary>
+    private async Task WriteUncheckedAsync(List<FileKey> keys, CancellationToken cancel)
+    {
+        progress($"{KeyProgress.KeysOf(keys.Count)} exchange unique values, and do not fit into a transaction. That needs 'admin'.");
+        using var writer = new KeyWriter(node, Times, progress) { Clock = _time, AllowsDuplicatesIn = [keys[0].Type] };
+        var replacer = new KeyReplacer(node, writer, Times, _written);
+        var type = new StoredType(keys[0].Type, "document", Ttl: null);
+        foreach (var some in keys.Chunk(Batches.KeysMax)) await replacer.ReplaceAsync(type, some, cancel);
     }
 
     private async Task PrepareClusterAsync(FileIndexes indexes, FileProperties properties, CancellationToken cancel)
@@ -98,7 +112,7 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
     }
 
     /// <summary>Groups the keys into those that one request can write.</summary>
-    private async IAsyncEnumerable<ImportKey[]> GroupsAsync([EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<ImportKey[]> GroupsAsync(UniqueImport unique, [EnumeratorCancellation] CancellationToken cancel)
     {
         var (waiting, bytes) = (new List<ImportKey>(), 0L);
         await foreach (var key in file.KeysAsync(cancel))
@@ -108,6 +122,8 @@ internal sealed class ImportRun(GossipClusterClient node, ImportFile file, Actio
                 _expired++;
                 continue;
             }
+
+            if (unique.TryPostpone(key.Key)) continue;
 
             waiting.Add(key);
             bytes += JsonMarshal.GetRawUtf8Value(key.Key.Value).Length + (key.Key.Registers?.Length ?? 0);

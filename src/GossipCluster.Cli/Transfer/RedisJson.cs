@@ -27,7 +27,7 @@ internal static class RedisJson
 
     private static RedisData DataOf(FileKey key) => key.Datatype switch
     {
-        "string" => new RedisData.Text(JsonValues.Bytes(key.Value, "value")),
+        "string" => new RedisData.Text(SparseJson.Read(key.Value, RedisData.ValueBytesMax)),
         "hash" => new RedisData.Hash([.. JsonValues.Fields(key.Value, "value")
             .Select(field => (NameOf(field.Name), JsonValues.Bytes(field.Value, $"The field {Excerpt.Quote(field.Name)}")))]),
         "list" => new RedisData.List(ElementsOf(key)),

@@ -1,11 +1,13 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Redis;
+using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Redis.Streams;
 
 namespace GossipCluster.Cli.Transfer;
 
-/// <summary>Reads a Redis stream from its form in a file. It throws <see cref="InvalidDataException"/>.</summary>
+/// <summary>The form of a Redis stream in a file. Reading throws <see cref="InvalidDataException"/>.</summary>
 internal static class StreamJson
 {
     public static RedisData.Entries Read(JsonElement value)
@@ -23,6 +25,33 @@ internal static class StreamJson
             Groups = ListOf(value, "groups", GroupOf),
         };
     }
+
+    /// <summary>The reverse of <see cref="Read"/>. Nodes write the same form for an export.</summary>
+    public static JsonObject Of(RedisValue.StreamEntries stream)
+    {
+        var json = new JsonObject { ["last_id"] = $"{stream.LastId}", ["entries"] = new JsonArray([.. stream.Entries.Select(Of)]) };
+        if (stream.Removals.Count > 0) json["entries_added"] = stream.Removals.AddedWith(stream.Entries.Count);
+        if (stream.Removals.DeletedMax != default) json["max_deleted_id"] = $"{stream.Removals.DeletedMax}";
+        if (stream.Groups.Count > 0) json["groups"] = new JsonArray([.. stream.Groups.Select(Of)]);
+        return json;
+    }
+
+    private static JsonArray Of(StreamEntry entry) => [(JsonNode)$"{entry.Id}", .. entry.Words.Select(word => JsonValues.Of(word.Span))];
+
+    private static JsonObject Of(ConsumerGroup group)
+    {
+        var json = new JsonObject { ["name"] = JsonValues.Of(group.Name.Span), ["last_id"] = $"{group.Position.LastId}" };
+        if (group.Position.EntriesRead is { } read) json["entries_read"] = read;
+        json["consumers"] = new JsonArray([.. group.Consumers.Select(Of)]);
+        return json;
+    }
+
+    private static JsonObject Of(GroupConsumer consumer) => new()
+    {
+        ["name"] = JsonValues.Of(consumer.Name.Span),
+        ["seen_at"] = consumer.SeenAt,
+        ["pending"] = new JsonArray([.. consumer.Pending.Select(one => new JsonArray($"{one.Id}", one.DeliveredAt, one.Deliveries))]),
+    };
 
     private static StreamEntry EntryOf(JsonElement entry) => JsonValues.Items(entry, "An entry").ToArray() is [var id, .. var words]
         ? new StreamEntry(IdOf(id), [.. words.Select(word => (ReadOnlyMemory<byte>)JsonValues.Bytes(word, "A field or value"))])

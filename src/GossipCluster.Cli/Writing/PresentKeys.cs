@@ -29,8 +29,9 @@ internal sealed class PresentKeys(GossipClusterClient node, KeyScope scope, bool
         if (scope.IsRedis)
         {
             // Only the full view has the expiry, but it shows a Redis key as its clients see it. A backup has the map behind that.
-            var expiries = await keys.Select(key => key?.Expires).ToListAsync(cancel);
-            keys = SendAsync(names, Query, cancel).Select((key, index) => key is null ? null : key with { Expires = expiries[index] });
+            var full = await keys.Select(key => (key?.Expires, key?.Datatype)).ToListAsync(cancel);
+            keys = SendAsync(names, Query, cancel).Select((key, index) =>
+                key is null ? null : key with { Expires = full[index].Expires, Datatype = full[index].Datatype ?? key.Datatype });
         }
 
         await foreach (var key in keys) yield return key;
@@ -41,6 +42,14 @@ internal sealed class PresentKeys(GossipClusterClient node, KeyScope scope, bool
         object[] reads = [.. names.Select(name => BatchEntry.Of(scope.NameOf(name), "read", true))];
         return BatchResults.OfAsync(node, query, reads, cancel).Select((result, index) => result.TextOf("title") == "not-found"
             ? null
-            : result.Deserialize<KeyContent>(KeyContent.Json)! with { Type = scope.Type, Bucket = scope.Bucket, Key = names[index] });
+            : ContentOf(result, names[index]));
+    }
+
+    private KeyContent ContentOf(JsonElement result, string name)
+    {
+        // The member "type" of a full view is the data type.
+        var read = result.Deserialize<KeyContent>(KeyContent.Json)!;
+        var datatype = read.Type == "redis" ? "map" : read.Type;
+        return read with { Type = scope.Type, Bucket = scope.Bucket, Key = name, Datatype = datatype };
     }
 }

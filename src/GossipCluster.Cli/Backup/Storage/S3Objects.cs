@@ -99,6 +99,10 @@ internal sealed class S3Objects(S3Address address, IAmazonS3 client) : IDisposab
         await foreach (var page in client.Paginators.ListObjectsV2(request).Responses.WithCancellation(cancel))
         {
             foreach (var one in page.S3Objects ?? []) found[one.Key[address.Prefix.Length..]] = one.LastModified.GetValueOrDefault();
+
+            // An older server answers in the first version of this request, and the rest of its list would be missing silently.
+            if (page.IsTruncated == true && string.IsNullOrEmpty(page.NextContinuationToken))
+                throw new IOException("The server has sent only a part of the list. It must support ListObjectsV2.");
         }
 
         return found;

@@ -34,12 +34,11 @@ internal sealed class S3Versions(S3Objects objects, Action<string> warn)
     public static bool Covers(LifecycleRule rule, string prefix)
     {
         var deletesAll = rule.NoncurrentVersionExpiration is { NoncurrentDays: > 0, NewerNoncurrentVersions: null or 0 };
-        return deletesAll && rule.Status == LifecycleRuleStatus.Enabled && rule.Filter?.LifecycleFilterPredicate switch
-        {
-            null => true,
-            LifecyclePrefixPredicate only => prefix.StartsWith(only.Prefix ?? string.Empty, StringComparison.Ordinal),
-            _ => false,
-        };
+#pragma warning disable CS0618 // Servers still return rules in the older form, which has the prefix outside a filter.
+        var isBelow = prefix.StartsWith(rule.Prefix ?? string.Empty, StringComparison.Ordinal);
+#pragma warning restore CS0618
+        var isEnabled = rule.Status == LifecycleRuleStatus.Enabled;
+        return isEnabled && deletesAll && isBelow && Selects(rule.Filter?.LifecycleFilterPredicate, prefix);
     }
 
     /// <summary>Like <see cref="DeleteAsync"/>, unless a lifecycle rule does that. It warns once if the space stays in use.</summary>
@@ -62,6 +61,14 @@ internal sealed class S3Versions(S3Objects objects, Action<string> warn)
                 + "Add a lifecycle rule with NoncurrentVersionExpiration, and allow this command s3:GetLifecycleConfiguration.");
         }
     }
+
+    private static bool Selects(LifecycleFilterPredicate? filter, string prefix) => filter switch
+    {
+        null => true,
+        LifecyclePrefixPredicate only => prefix.StartsWith(only.Prefix ?? string.Empty, StringComparison.Ordinal),
+        LifecycleAndOperator all => (all.Operands ?? []).TrueForAll(operand => Selects(operand, prefix)),
+        _ => false,
+    };
 
     private async Task<bool> HasRuleAsync(CancellationToken cancel)
     {

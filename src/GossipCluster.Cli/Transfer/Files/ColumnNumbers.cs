@@ -87,7 +87,7 @@ internal sealed partial class ColumnNumbers(char? givenMark)
 
     private void ObserveVersion(string cell)
     {
-        _fitsVersion = _fitsPoint && cell.Length <= VersionLengthMax && cell[0] != '-';
+        _fitsVersion = _fitsPoint && cell.Length <= VersionLengthMax && cell[0] is not ('-' or '.');
         if (!_fitsVersion || cell.Split('.') is not [var major, var minor]) return;
 
         if (minor is "1" or "9") _beforeTenth.Add(major);

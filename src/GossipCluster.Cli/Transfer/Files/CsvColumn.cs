@@ -17,6 +17,7 @@ internal sealed partial class CsvColumn(CsvCell header, DocumentLayout layout)
     private readonly SortedSet<string> _nullWords = new(StringComparer.Ordinal);
     private long _booleans;
     private long _texts;
+    private long _textsLikeNumbers;
     private long _localDates;
     private string? _firstText;
     private bool _hasBareValue;
@@ -96,6 +97,7 @@ internal sealed partial class CsvColumn(CsvCell header, DocumentLayout layout)
         {
             if (_localDates == _texts && LocalDate.IsMatch(cell.Text)) _localDates++;
             _texts++;
+            if (CsvNumbers.LooksLikeNumber(cell.Text)) _textsLikeNumbers++;
             _firstText ??= $"line {line} has {Excerpt.Quote(cell.Text)}";
             HasObjectIds |= !layout.KeepsWrappers && ExtendedJson.IdInCell(cell.Text) is not null;
         }
@@ -107,7 +109,10 @@ internal sealed partial class CsvColumn(CsvCell header, DocumentLayout layout)
         var cause = _firstText ?? WhyValuesAreText(quotesMarkTexts);
         IsNumber = cause is null && Numbers.Count > 0;
         IsBoolean = cause is null && _booleans > 0;
-        if (cause is not null && Numbers.Count + _booleans >= _texts)
+
+        // Keys such as 007 are names, so nobody expects numbers there.
+        var likeNumbers = IsKey ? 0 : _textsLikeNumbers;
+        if (cause is not null && Numbers.Count + _booleans + likeNumbers >= _texts - likeNumbers)
             Surprise = $"The column {Excerpt.Quote(Name)} is imported as text, because {cause}.";
     }
 

@@ -24,7 +24,8 @@ internal static class JsonLinesWriter
             json.WriteString("key", key.Key);
             json.WriteString("datatype", key.Datatype);
             json.WritePropertyName("value");
-            key.Value.WriteTo(json);
+            var value = key.Datatype == "string" ? SparseJson.Shorten(key.Value) : key.Value;
+            value.WriteTo(json);
             if (key.Initial is { } initial) json.WriteNumber("initial", initial);
             if (key.Registers is { } registers) json.WriteString("registers", registers);
             if (key.HashFunction is { } function) json.WriteString("hash_function", function);

@@ -1,7 +1,9 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 
 namespace GossipCluster.Cli.Transfer.Redis;
 
@@ -19,6 +21,14 @@ internal static class RedisOperations
         RedisData.GroupRows groups => new() { ["groups_set"] = Elements("add_all", groups.Rows.Select(TextOf)) },
         _ => throw new UnreachableException(part.GetType().Name),
     });
+
+    public static JsonNode Of(SparseString text)
+    {
+        var registers = new JsonObject();
+        var generation = BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong)));
+        foreach (var (name, bytes) in text.ToRegisters(generation)) registers[name.ToString()] = Base64Of(bytes.Span);
+        return Update(new() { [SparseString.Map.ToString()] = Update(registers) });
+    }
 
     private static JsonObject Update(JsonObject fields) => new() { ["update"] = fields };
 
@@ -50,6 +60,7 @@ internal static class RedisOperations
     private static JsonNode PairOf((byte[] Name, double Score) member) =>
         new JsonArray(TextOf(member.Name), double.IsFinite(member.Score) ? (JsonNode)member.Score : member.Score > 0 ? "inf" : "-inf");
 
-    private static JsonNode TextOf(byte[] bytes) =>
-        Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : new JsonObject { ["base64"] = Convert.ToBase64String(bytes) };
+    private static JsonNode TextOf(byte[] bytes) => Utf8.IsValid(bytes) ? Encoding.UTF8.GetString(bytes) : Base64Of(bytes);
+
+    private static JsonObject Base64Of(ReadOnlySpan<byte> bytes) => new() { ["base64"] = Convert.ToBase64String(bytes) };
 }

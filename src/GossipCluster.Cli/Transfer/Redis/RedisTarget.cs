@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Nodes;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Bitmaps;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;
@@ -19,7 +21,7 @@ internal enum KeyState
 /// <summary>Writes and compares Redis keys in the cluster, through a node's port for Redis clients.</summary>
 /// <remarks>
 /// Calls for different keys may run at the same time, and are then pipelined. Calls for one key must not.
-/// Collections are written over HTTP, because no Redis command replaces one in a single write.
+/// Collections and sparse bitmaps are written over HTTP, because no Redis command replaces one in a single write.
 /// </remarks>
 internal sealed class RedisTarget : IAsyncDisposable
 {
@@ -36,7 +38,7 @@ internal sealed class RedisTarget : IAsyncDisposable
     [
         "SET", "DEL", "PERSIST", "PEXPIREAT",
         "SCAN", "EXISTS", "PEXPIRETIME", "GETRANGE", "HMGET", "HLEN", "LRANGE", "LLEN", "SMISMEMBER", "SCARD", "ZMSCORE", "ZCARD",
-        "XRANGE", "XINFO", "XPENDING", "XGROUP",
+        "XRANGE", "XINFO", "XPENDING", "XGROUP", "GETBIT",
     ];
 
     private readonly List<RedisLink> _links = [];
@@ -101,7 +103,11 @@ internal sealed class RedisTarget : IAsyncDisposable
         if (entry.Problem is { } problem) return problem;
         try
         {
-            if (entry.Value is not RedisData.Text) return await ReplaceCollectionAsync(entry, cancel);
+            if (entry.Value is not RedisData.Text text)
+                return await ReplaceAsync(entry, entry.PartsAsync().Select(RedisOperations.Of), cancel);
+            if (SparseString.Of(text.Bytes) is { } sparse && await KnowsBitmapsAsync(entry, cancel))
+                return await ReplaceAsync(entry, AsyncEnumerable.Repeat(RedisOperations.Of(sparse), 1), cancel);
+
             var link = LinkOf(entry.Name);
             var database = NumberOf(entry.Database);
             await link.RepeatAsync(
@@ -282,6 +288,20 @@ internal sealed class RedisTarget : IAsyncDisposable
         }
     }
 
+    /// <summary>Version 0.5 would not read the chunks of a bitmap.</summary>
+    private async Task<bool> KnowsBitmapsAsync(RedisEntry entry, CancellationToken cancel)
+    {
+        try
+        {
+            await LinkOf(entry.Name).AskAsync(NumberOf(entry.Database), "GETBIT", [(RedisKey)entry.Name, 0], cancel);
+            return true;
+        }
+        catch (RedisServerException error)
+        {
+            return RedisLink.CodeOf(error) == "WRONGTYPE";
+        }
+    }
+
     private static bool AreEqual(RedisResult reply, byte[] expected) =>
         (byte[]?)reply is { } found && found.AsSpan().SequenceEqual(expected);
 
@@ -296,7 +316,7 @@ internal sealed class RedisTarget : IAsyncDisposable
 
     private int NumberOf(int database) => _isAtomic ? RedisEntry.Databases + database : database;
 
-    private async Task<string?> ReplaceCollectionAsync(RedisEntry entry, CancellationToken cancel)
+    private async Task<string?> ReplaceAsync(RedisEntry entry, IAsyncEnumerable<JsonNode> steps, CancellationToken cancel)
     {
         // Only a Redis command creates the bucket type.
         if (!_hasType) await ExistsAsync(entry.Database, entry.Name, cancel);
@@ -305,7 +325,7 @@ internal sealed class RedisTarget : IAsyncDisposable
         var type = _isAtomic ? RedisTypes.Atomic : RedisTypes.Plain;
         var key = new DataKey(type, $"{NumberOf(entry.Database)}", RedisName.TextOf(entry.Name));
         var expires = ExpiryOf(entry) is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end) : DateTimeOffset.MaxValue;
-        var value = new Replacement(key, "map", expires, entry.PartsAsync().Select(RedisOperations.Of));
+        var value = new Replacement(key, "map", expires, steps);
         var refusal = await _writer.TryReplaceAsync(value, cancel);
         return refusal is null ? null : $"The cluster refuses it: {refusal}";
     }

@@ -16,9 +16,8 @@ internal static class StreamGroups
     /// <exception cref="KeyRefusedException">The groups are larger than a key of an import may be.</exception>
     public static async Task<List<ConsumerGroup>?> ReadAsync(RedisKey key, Ask ask)
     {
-        if (await ask("XINFO", ["STREAM", key, "FULL", "COUNT", 1]) is not { } info) return null;
+        if (await DescribeAsync(key, ask) is not { } described) return null;
 
-        var described = MapsOf(info.ToDictionary()["groups"]);
         if (RedisData.TooLarge("The list of pending entries", described.Sum(PendingBytesOf), RedisEntry.BytesMax) is { } problem)
             throw new KeyRefusedException(problem);
 
@@ -27,11 +26,10 @@ internal static class StreamGroups
         {
             var read = (long?)group.GetValueOrDefault("entries-read");
             var position = new GroupPosition(StreamReplies.IdOf(group["last-delivered-id"]), read < 0 ? null : read);
-            var pending = await ReadPendingAsync(key, NameOf(group), (long)group["pel-count"], ask)
-                .ToLookupAsync(row => row.Consumer, row => row.Entry, RedisName.ByContent);
-            var consumers = MapsOf(group["consumers"])
-                .Select(consumer => new GroupConsumer(NameOf(consumer), SeenAtOf(consumer), [.. pending[NameOf(consumer)]]));
-            groups.Add(new ConsumerGroup(NameOf(group), position, [.. consumers]));
+            var pending = await ReadPendingAsync(key, NameOf(group), PendingCountOf(group), ask).ToListAsync();
+            if (pending.Count != PendingCountOf(group)) await RequireChangeAsync(key, group, pending.Count, ask);
+
+            groups.Add(new ConsumerGroup(NameOf(group), position, ConsumersOf(group, pending)));
         }
 
         return groups;
@@ -65,6 +63,28 @@ internal static class StreamGroups
         return RedisData.TooLarge($"The name of a {kind}", names.Max(name => (long?)name.Length) ?? 0, GroupLimits.NameBytesMax);
     }
 
+    private static async Task<Dictionary<string, RedisResult>[]?> DescribeAsync(RedisKey key, Ask ask) =>
+        await ask("XINFO", ["STREAM", key, "FULL", "COUNT", 1]) is { } info ? MapsOf(info.ToDictionary()["groups"]) : null;
+
+    /// <summary>Every pending entry gets a consumer. One that XNACK has released has none, and XPENDING shows an empty name.</summary>
+    private static GroupConsumer[] ConsumersOf(Dictionary<string, RedisResult> group, List<(byte[] Consumer, PendingEntry Entry)> pending)
+    {
+        var seenAt = MapsOf(group["consumers"]).ToDictionary(NameOf, SeenAtOf, RedisName.ByContent);
+        var entries = pending.ToLookup(row => row.Consumer, row => row.Entry, RedisName.ByContent);
+        var names = seenAt.Keys.Union(entries.Select(owned => owned.Key), RedisName.ByContent);
+        return [.. names.Select(name => new GroupConsumer(name, seenAt.GetValueOrDefault(name), [.. entries[name]]))];
+    }
+
+    /// <summary>A list may differ from the server's own total only if consumers have worked meanwhile.</summary>
+    private static async Task RequireChangeAsync(RedisKey key, Dictionary<string, RedisResult> group, int listed, Ask ask)
+    {
+        var now = Array.Find(await DescribeAsync(key, ask) ?? [], other => RedisName.ByContent.Equals(NameOf(other), NameOf(group)));
+        if (now is null || PendingCountOf(now) != PendingCountOf(group)) return;
+        if (StreamReplies.IdOf(now["last-delivered-id"]) != StreamReplies.IdOf(group["last-delivered-id"])) return;
+
+        throw new KeyRefusedException($"A consumer group has {PendingCountOf(group):N0} pending entries, but XPENDING lists {listed:N0}.");
+    }
+
     /// <summary>XINFO has no pages, and XPENDING says only how long ago each delivery was.</summary>
     private static async IAsyncEnumerable<(byte[] Consumer, PendingEntry Entry)> ReadPendingAsync(
         RedisKey key, byte[] group, long count, Ask ask)
@@ -77,14 +97,24 @@ internal static class StreamGroups
             foreach (var row in page)
             {
                 var id = StreamReplies.IdOf(row[0]);
-                yield return ((byte[])row[1]!, new PendingEntry(id, Math.Max(0, now - (long)row[2]), Math.Max(0, (long)row[3])));
+
+                // A released entry can be claimed at once, as if it had been idle for ever.
+                var consumer = (byte[]?)row[1] ?? [];
+                var idle = (long)row[2];
+                var deliveredAt = consumer is [] && idle < 0 ? 0 : Math.Max(0, now - idle);
+                yield return (consumer, new PendingEntry(id, deliveredAt, Math.Max(0, (long)row[3])));
                 from = new StreamId(id.Number + 1);
             }
         }
     }
 
-    private static long PendingBytesOf(Dictionary<string, RedisResult> group) => MapsOf(group["consumers"])
-        .Sum(consumer => (long)consumer["pel-count"] * (PendingBytes + (2 * (NameOf(group).Length + NameOf(consumer).Length))));
+    private static long PendingBytesOf(Dictionary<string, RedisResult> group)
+    {
+        var consumerNames = MapsOf(group["consumers"]).Sum(consumer => PendingCountOf(consumer) * NameOf(consumer).Length);
+        return (PendingCountOf(group) * (PendingBytes + (2 * NameOf(group).Length))) + (2 * consumerNames);
+    }
+
+    private static long PendingCountOf(Dictionary<string, RedisResult> fields) => (long)fields["pel-count"];
 
     /// <summary>Since Redis 7.2, an empty poll changes <c>seen-time</c> too, and <c>active-time</c> has its earlier meaning.</summary>
     private static long SeenAtOf(Dictionary<string, RedisResult> consumer) =>

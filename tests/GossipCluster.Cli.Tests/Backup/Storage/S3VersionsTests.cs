@@ -41,6 +41,11 @@ public sealed class S3VersionsTests(S3Server server) : S3Test(server)
     [InlineData("<Filter/><Status>Enabled</Status>", true)]
     [InlineData("<Filter><Prefix></Prefix></Filter><Status>Enabled</Status>", true)]
     [InlineData("<Filter><Prefix>other/</Prefix></Filter><Status>Enabled</Status>", false)]
+    [InlineData("<Prefix>other/</Prefix><Status>Enabled</Status>", false)]
+    [InlineData("<Prefix></Prefix><Status>Enabled</Status>", true)]
+    [InlineData("<Filter><And><Prefix></Prefix></And></Filter><Status>Enabled</Status>", true)]
+    [InlineData("<Filter><And><Prefix></Prefix><Tag><Key>a</Key><Value>b</Value></Tag></And></Filter><Status>Enabled</Status>", false)]
+    [InlineData("<Filter><ObjectSizeGreaterThan>9000</ObjectSizeGreaterThan></Filter><Status>Enabled</Status>", false)]
     [InlineData("<Filter/><Status>Disabled</Status>", false)]
     public async Task Versions_are_left_to_a_lifecycle_rule_that_covers_them(string scope, bool areLeft)
     {
@@ -54,6 +59,19 @@ public sealed class S3VersionsTests(S3Server server) : S3Test(server)
 
         Assert.Equal(areLeft, (await Objects().ListVersionsAsync($"{IdOf(1)}/", Cancel)).Count > 0);
         Assert.Empty(_warnings);
+    }
+
+    [Fact]
+    public async Task A_list_that_an_older_server_cuts_short_is_refused()
+    {
+        const string Cut = "<ListBucketResult><IsTruncated>true</IsTruncated><NextMarker>a</NextMarker></ListBucketResult>";
+        await BackUpTwiceAsync();
+        var objects = Objects((_, _) =>
+            Task.FromResult(new HttpResponseMessage { Content = new StringContent(Cut) { Headers = { ContentLength = Cut.Length } } }));
+
+        var refused = await Assert.ThrowsAsync<IOException>(() => objects.ListAsync(string.Empty, Cancel));
+
+        Assert.Contains("only a part of the list", refused.Message, StringComparison.Ordinal);
     }
 
     private async Task BackUpTwiceAsync()

@@ -39,6 +39,10 @@ public sealed class DocumentReaderTests : IDisposable
     [InlineData("1", "12345678901234567890", null, "`1` `12345678901234567890`")]
     [InlineData("1", "12E3", null, "`1` `12E3`")]
     [InlineData("12.0", "1.5E+03", null, "12.0 1.5E+03")]
+    [InlineData(".25", "-.5", null, "0.25 -0.5")]
+    [InlineData(",250", "1,5", null, "0.250 1.5")]
+    [InlineData(".9", ".10", null, "0.9 0.10")]
+    [InlineData(".5e3", "2.5e0", null, "0.5e3 2.5e0")]
     [InlineData("12.0", "7.0", null, "12 7")]
     [InlineData("1.234,25", "1 000,5", null, "1234.25 1000.5")]
     [InlineData("TRUE", "false", null, "true false")]
@@ -61,6 +65,23 @@ public sealed class DocumentReaderTests : IDisposable
 
         Assert.Equal("""{"id":1,"zip":"10115","size":"4"}""", keys[0].Value.GetRawText());
         Assert.Equal(["Columns with numbers: 'id'.", "The column 'size' is imported as text, because line 3 has 'XL'."], notes.Skip(1));
+    }
+
+    [Theory]
+    [InlineData("+1.5", "+2")]
+    [InlineData("1e5", "2E7")]
+    [InlineData("5.", "6.")]
+    [InlineData("12%", "7.5 %")]
+    [InlineData("$1,200.50", "-$3")]
+    [InlineData("3,50 \u20AC", "4\u00A0\u20AC")]
+    [InlineData("(3.50)", "12.00-")]
+    [InlineData("1,00,000.50", "1_000")]
+    [InlineData("1.5D+03", "007")]
+    public async Task A_column_that_only_looks_like_numbers_is_named(string first, string second)
+    {
+        var (_, notes) = await ReadAsync($"id;x;day;host\n01;{first};2027-01-04;10.0.0.1\n02;{second};2027-01-05;10.0.0.2\n", ById);
+
+        Assert.Equal([$"The column 'x' is imported as text, because line 2 has '{first}'."], notes.Skip(1));
     }
 
     [Fact]

@@ -39,6 +39,23 @@ public sealed class RedisImportTests(ImportNode node) : RedisImportTest(node)
         await AssertSameAsync("SETBIT b 8 1; BITCOUNT b; GET b");
     }
 
+    [Theory]
+    [InlineData("SETBIT b 7 1; SETBIT b 15000000 1; SETBIT b 30000000 1")]
+    [InlineData("SETBIT b 4095 1; SETBIT b 4096 1; SETBIT b 819199 0")]
+    [InlineData("SETBIT b 819200 0")]
+    public async Task A_sparse_bitmap_stays_small_and_works_like_any_string(string writes)
+    {
+        await Source.FillAsync("RPUSH b old");
+        await ImportAllAsync(1);
+        await Source.FillAsync($"DEL b; {writes}; PEXPIREAT b 5000000000123");
+
+        await ImportAllAsync(1);
+
+        var stored = await Node.Client.GetAsync("/types/redis/buckets/0/datatypes/b", Cancel);
+        Assert.InRange(stored.GetRawText().Length, 1, 10_000);
+        await AssertSameAsync("STRLEN b; BITCOUNT b; BITPOS b 1; PEXPIRETIME b; SETBIT b 9 1; APPEND b x; GETRANGE b -600 -1; BITCOUNT b");
+    }
+
     [Fact]
     public async Task Database_0_arrives_in_the_atomic_database_16_with_its_streams()
     {
@@ -59,7 +76,7 @@ public sealed class RedisImportTests(ImportNode node) : RedisImportTest(node)
         await Source.FillAsync(
             string.Join("; ", Enumerable.Range(1, 2500).Select(i => $"XADD s {i} n {i}")),
             $"XGROUP CREATE s g 0; XREADGROUP GROUP g ann COUNT 2400 STREAMS s >; XCLAIM s g {Binary} 0 7 2300 IDLE 9000000 RETRYCOUNT 5",
-            $"XDEL s 3; XTRIM s MINID 2; XGROUP CREATE s {Binary} 9; XGROUP CREATECONSUMER s g idle; XGROUP CREATE empty g $ MKSTREAM");
+            $"XDEL s 3; XTRIM s MINID 2; XGROUP CREATE s {Binary} $; XGROUP CREATECONSUMER s g idle; XGROUP CREATE empty g $ MKSTREAM");
         await ImportAllAsync(2, null, "--atomic");
         await Source.FillAsync("XACK s g 2222");
 

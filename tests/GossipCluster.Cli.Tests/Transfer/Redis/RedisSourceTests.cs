@@ -158,6 +158,36 @@ public sealed class RedisSourceTests(ImportNode node) : RedisImportTest(node)
     }
 
     [Fact]
+    public async Task Entries_that_a_worker_has_released_can_be_claimed_at_once()
+    {
+        await Source.FillAsync("XGROUP CREATE s g 0 MKSTREAM; XADD s 1 a 1; XADD s 2 a 2; XREADGROUP GROUP g ann STREAMS s >");
+
+        // This is how Redis 8.8 lists an entry after XNACK.
+        const string Released = "*4\r\n$3\r\n2-0\r\n$0\r\n\r\n:-1\r\n:1\r\n";
+        using var newer = new RedisRelay(Source.Port, async (command, forward) => command.StartsWith("XPENDING", StringComparison.Ordinal)
+            ? $"*2\r\n*4\r\n$3\r\n1-0\r\n$3\r\nann\r\n:5\r\n:1\r\n{Released}"
+            : await forward());
+
+        await ImportAllAsync(1, newer.Address, "--atomic");
+
+        Assert.Equal("+OK; *[0-0 *[2-0] *[]]", await Ours.RunAsync("SELECT 16; XAUTOCLAIM s g bob 5000000 0 JUSTID"));
+        Assert.Equal("*[:2 1-0 2-0 *[*[ann 1] *[bob 1]]]", await Ours.RunAsync("XPENDING s g"));
+    }
+
+    [Fact]
+    public async Task A_stream_is_refused_if_the_source_counts_pending_entries_that_it_does_not_list()
+    {
+        await Source.FillAsync("XGROUP CREATE s g 0 MKSTREAM; XADD s 1 a 1; XREADGROUP GROUP g ann STREAMS s >");
+        using var hiding = new RedisRelay(
+            Source.Port, async (command, forward) => command.StartsWith("XPENDING", StringComparison.Ordinal) ? "*0\r\n" : await forward());
+
+        var output = await ImportAsync(hiding.Address, "--atomic");
+
+        Assert.Contains("A consumer group has 1 pending entries, but XPENDING lists 0.", output, StringComparison.Ordinal);
+        Assert.Equal("+OK; :0", await Ours.RunAsync("SELECT 16; EXISTS s"));
+    }
+
+    [Fact]
     public async Task What_a_scan_returns_twice_arrives_once()
     {
         await Source.FillAsync("RPUSH list a b; SADD set a");
