@@ -54,6 +54,7 @@ public sealed class RegionTests
     [InlineData(824, 7)] // The ring shrinks to one member that has not synced.
     [InlineData(1942, 8)] // Offers of former primaries displace the requests of a slow transfer.
     [InlineData(3548418, 6)] // The cleanup checks a counter that has lost a share by damage.
+    [InlineData(16502466, 6)] // The run ends before the notices of full memory.
     [InlineData(102778044, 7)] // A transfer waits for the repair rate for longer than the patience of a sync.
     [InlineData(102781708, 7)] // The ring shrinks to the coordinator of a running write.
     [InlineData(102799256, 5)] // A write builds on one that its coordinator made as the only member.

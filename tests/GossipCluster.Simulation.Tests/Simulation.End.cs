@@ -32,7 +32,14 @@ internal sealed partial class Simulation
 
         // An audit takes long, and does not depend on the data type.
         if (Plan.Mutant == Mutant.None && (_clients is null || Plan.Seed % 8 == 0)) CheckAudit();
-        if (_clients is null && Rings[^1].Regions.Length > 1) new LocalRequests(this).Run();
+        if (_clients is null && Rings[^1].Regions.Length > 1) CheckLocalRequests();
+    }
+
+    private void CheckLocalRequests()
+    {
+        // A region counts as full until the notices of its primaries have ended, at the fourth check (PrimaryRoom).
+        if (Plan.FillsMemory) Advance(4 * Plan.Shard.Repair.SyncInterval);
+        new LocalRequests(this).Run();
     }
 
     /// <summary>Ends all faults: all nodes are up, reachable, and see the newest ring. Continues until nothing is left to do.</summary>
