@@ -24,7 +24,9 @@ internal static class Formation
     {
         if (!replica.GetProperty("primary").GetBoolean()) return false;
         if (!replica.GetProperty("voter").GetBoolean() || !replica.GetProperty("synced").GetBoolean()) return true;
-        if (!replica.GetProperty("up_to_date").GetBoolean()) return true;
+
+        // A node of version 0.6 does not say this.
+        if (replica.TryGetProperty("up_to_date", out var isUpToDate) && !isUpToDate.GetBoolean()) return true;
 
         var peers = replica.GetProperty("peers").EnumerateArray();
         if (!peers.Any() || peers.Any(peer => peer.TryGetProperty("since_sync_seconds", out _))) return false;

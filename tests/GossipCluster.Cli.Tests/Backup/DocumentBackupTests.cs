@@ -146,7 +146,7 @@ public sealed class DocumentBackupTests : ClusterTest
         var whole = await RunAsync(node, "backup", "restore", BackupPath);
 
         Assert.NotEqual(ExitCode.Done, import.ExitCode);
-        Assert.Contains("would have the same value", import.Error, StringComparison.Ordinal);
+        Assert.Contains("the stored 'b' has the same value", import.Error, StringComparison.Ordinal);
         Assert.All([ofKeys, whole], restore => Assert.Contains(Warning, restore.Error, StringComparison.Ordinal));
         Assert.Equal(["""{"n":1}""", """{"n":1}"""], await ReadAllAsync(node, "shop"));
         Assert.Equal(indexes, IndexWait.IndexesIn((await node.Client.GetAsync("/types/copy/props", Cancel)).GetProperty("props")));

@@ -20,9 +20,12 @@ internal sealed partial class Twins(RedisClient redis, RedisClient ours) : IDisp
         RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex OfOneServer { get; }
 
-    // A node has no radix tree, and only estimates these fields of XINFO. Its lag is exact, which GroupLagTests checks.
-    [GeneratedRegex(@"radix-tree-\w+ \S+ |(?<=entries-read \S+ lag )[^ \]]+", RegexOptions.ExplicitCapture, 10_000)]
+    // A node has no radix tree, and only estimates these fields of XINFO.
+    [GeneratedRegex(@"radix-tree-\w+ \S+ ", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex OfRadixTree { get; }
+
+    [GeneratedRegex(@"(?<=entries-read \S+ lag )[^ \]]+", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex Lag { get; }
 
     public static Task<RedisServer> StartRedisAsync() => RedisServer.StartAsync("--databases", "32");
 
@@ -35,7 +38,11 @@ internal sealed partial class Twins(RedisClient redis, RedisClient ours) : IDisp
         return twins;
     }
 
-    public static string WithoutOwnValues(string reply) => OfRadixTree.Replace(OfOneServer.Replace(reply, string.Empty), string.Empty);
+    public static string WithoutOwnValues(string reply) =>
+        WithoutLag(OfRadixTree.Replace(OfOneServer.Replace(reply, string.Empty), string.Empty));
+
+    /// <summary>Redis estimates the lag of a group. That of a node is exact, which <c>GroupLagTests</c> checks.</summary>
+    public static string WithoutLag(string reply) => Lag.Replace(reply, string.Empty);
 
     /// <summary>The replies, without what differs between any two servers.</summary>
     public async Task<(string Redis, string Ours)> RunAsync(string commands)

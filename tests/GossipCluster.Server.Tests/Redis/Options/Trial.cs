@@ -66,7 +66,7 @@ internal sealed partial class Trial
             return reply.Replace(" Operation against a key holding the wrong kind of value", "", StringComparison.Ordinal);
         if (_grammar.ComparesOnlyErrors) return "no error";
 
-        reply = Scores.Shortest(reply);
+        reply = Twins.WithoutLag(Scores.Shortest(reply));
         return _grammar.IsUnordered ? string.Join(' ', reply.Split('[', ']', ' ').Order(StringComparer.Ordinal)) : reply;
     }
 
