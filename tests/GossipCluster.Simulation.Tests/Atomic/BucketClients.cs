@@ -1,5 +1,3 @@
-using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;
 
@@ -19,7 +17,7 @@ internal sealed class BucketClients(Random random) : IDecidingClients
     private readonly Ledger _ledger = new();
     private readonly Workers _workers = new(random);
     private readonly List<BucketCall> _calls = [];
-    private readonly List<SimRequest> _exports = [];
+    private readonly List<ExportReader> _exports = [];
 
     /// <summary>Less than a receipt lasts.</summary>
     public TimeSpan SkewMax => TimeSpan.FromMinutes(55);
@@ -61,7 +59,8 @@ internal sealed class BucketClients(Random random) : IDecidingClients
         if (!node.IsAlive || !node.KnowsTypes) return;
 
         world.Trace($"{node.Name} begins the export {_exports.Count}");
-        _exports.Add(node.Ask((shard, request) => shard.Parts.Exports.Begin(request, new ReplicaAddress(world.Plan.N, 0), [])));
+        _exports.Add(new ExportReader(world, node));
+        _exports[^1].Begin();
     }
 
     /// <summary>The last export shows that exports succeed without faults. It is refused while a node has too many earlier ones.</summary>
@@ -73,16 +72,16 @@ internal sealed class BucketClients(Random random) : IDecidingClients
             Check.That(world.Now < endsAt, "there are no faults, but no export is whole");
             var primaries = world.Rings[^1].PreferenceList(0).Primaries(world.Plan.N).ToArray();
             Export(world, world.Node(primaries[random.Next(primaries.Length)]));
-            world.AdvanceUntil(() => _exports[^1].IsAnswered);
+            world.AdvanceUntil(() => _exports[^1].HasEnded);
             world.Advance(TimeSpan.FromMilliseconds(100));
         }
-        while (_exports[^1].Reply is not ExportPart { MayBeTorn: false });
+        while (!_exports[^1].ClaimsToBeWhole);
 
         foreach (var (number, export) in _exports.Index())
         {
-            if (export.Reply is not ExportPart { MayBeTorn: false } part) continue;
+            if (!export.ClaimsToBeWhole) continue;
 
-            var values = Ledger.ValuesIn(part);
+            var values = Ledger.ValuesIn(export.Parts);
             world.Checks.That(
                 ExportsAreWhole, _ledger.IsWhole(values), $"{DecidingRun.Noticed}: the export {number} has {string.Join("; ", values)}");
         }

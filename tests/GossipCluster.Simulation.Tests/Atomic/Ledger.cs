@@ -21,10 +21,10 @@ internal sealed class Ledger
     private readonly Dictionary<string, Action<Model>> _effects = new(StringComparer.Ordinal);
 
     /// <summary>The values of an export, in the order of <see cref="Read"/>.</summary>
-    public static string[] ValuesIn(ExportPart export)
+    public static string[] ValuesIn(params IReadOnlyList<ExportPart> parts)
     {
-        Check.That(export.Next is null, "the export has several parts");
-        var values = export.ReadValues()
+        Check.That(parts[^1].Next is null, "the export has more parts");
+        var values = parts.SelectMany(part => part.ReadValues())
             .ToDictionary(entry => entry.Key.Name, entry => RedisValue.Of((DataValue.Map)entry.Value), StringComparer.Ordinal);
         Check.That(values.Keys.All(key => Keys.Contains(key) || Workers.Keys.Contains(key)), "an export has a hidden key");
         return Array.ConvertAll(Keys, key => values.GetValueOrDefault(key) switch
