@@ -20,6 +20,7 @@ public enum DocumentMutant
     MarksAppendedElements,
     ForgetsRemovedElements,
     SweepsSharedEdits,
+    KeepsAllAttempts,
 
     // These change the requests of a ListWorkload.
     RewritesArray,
@@ -53,7 +54,7 @@ internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
         return winner is { IsObject: true };
     }
 
-    public override Sliced<OperationError?> Stage(EditDocument edit, OperationStager stager)
+    public override Sliced<OperationError?> Stage(EditDocument edit, OperationStager stager, ElementMatches matches)
     {
         var cursor = stager.Cursor;
         switch (mutant, edit.Root)
@@ -73,7 +74,7 @@ internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
                 break;
         }
 
-        return base.Stage(edit, stager);
+        return base.Stage(edit, stager, mutant == DocumentMutant.KeepsAllAttempts ? new ElementMatches() : matches);
     }
 
     private static void AddMarker(OperationStager stager) =>

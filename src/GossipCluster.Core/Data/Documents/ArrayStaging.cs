@@ -54,7 +54,7 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
 
     private OperationError? Resolve(IReadOnlyList<ElementStep> steps, ElementFinder finder)
     {
-        foreach (var (selector, given) in steps)
+        foreach (var (number, (selector, given)) in steps.Index())
         {
             var step = given is Default { Then: Remove remove } ? remove : given;
             var found = finder.All(selector);
@@ -66,6 +66,8 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
                 if (!texts.Budget.TrySpend(ReadBudget.ElementBytes)) return DocumentErrors.ReadsTooMuch;
                 if (step is Remove && IsRemoved(element)) continue;
                 if (!_steps.TryAdd(element, step)) return DocumentErrors.ElementTwice(_cursor.Path, selector);
+
+                texts.Matches.Add(number, element.Part);
             }
         }
 
@@ -77,7 +79,12 @@ internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, Ed
         if (placements is []) return [];
 
         var arrangement = new Arrangement(_elements.Visible, finder);
-        foreach (var placement in placements) arrangement.Apply(placement);
+        foreach (var (number, placement) in placements.Index())
+        {
+            arrangement.Apply(placement);
+            if (placement.Moved is { } moved && finder.First(moved) is { } index) texts.Matches.Add(~number, _elements.Visible[index].Part);
+        }
+
         return arrangement.Finish(_writer.Stamp).FindAll(row => row.Element is null || !IsRemoved(row.Element));
     }
 

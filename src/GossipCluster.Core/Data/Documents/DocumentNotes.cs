@@ -31,6 +31,8 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
 
     private RivalNotes InRivals => field ??= new RivalNotes(tree, root, notes);
 
+    private UndoneAttempts Undone => field ??= new UndoneAttempts(tree);
+
     public static byte[] SupersededPath(ReadOnlySpan<byte> place, ReadOnlySpan<byte> id) =>
         [place[0], ItemPath.Removed, ItemPath.Write, .. id, .. place[1..]];
 
@@ -54,9 +56,10 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
     public override bool Govern(ReadOnlySpan<byte> path) =>
         DocumentPath.IsVersion(path) || DocumentPath.IsAppend(path) || DocumentPath.IsIncrementInText(path);
 
-    /// <summary>True if another attempt of the same write was superseded, and no object needs this version.</summary>
+    /// <summary>True if another attempt of the same write counts instead or was superseded, and no object needs this item.</summary>
     public override bool IsRemoved(in ItemView item)
     {
+        if (IsUndone(item)) return true;
         if (DocumentPath.IsAppend(item.Path)) return IsAppendRemoved(item);
         if (DocumentPath.IsIncrementInText(item.Path)) return IsIncrementRemoved(item);
         if (!IsSuperseded(item)) return false;
@@ -121,6 +124,8 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
         _liveTexts[place] = texts;
         return texts;
     }
+
+    private bool IsUndone(in ItemView item) => notes.HasRemoves && !DocumentPath.HolderOf(item.Path).IsEmpty && Undone.Have(item);
 
     private bool IsAppendRemoved(in ItemView append) =>
         notes.HasId(append.Path, new DocumentItem(append.Payload).Id)
@@ -190,7 +195,7 @@ internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : 
         foreach (ref readonly var item in tree.At(version.Path))
         {
             var other = new DocumentItem(item.Payload);
-            if (stamp is { } owner && !other.BelongsTo(owner)) continue;
+            if ((stamp is { } owner && !other.BelongsTo(owner)) || IsUndone(item)) continue;
             if (other.Id.SequenceCompareTo(id) > 0 || !IsSuperseded(item)) return true;
         }
 

@@ -30,8 +30,8 @@ internal class DocumentRules
     /// <summary>A write waits for its context. It then supersedes what the replica has, also what the client has not seen.</summary>
     public virtual DotSet? LimitOfRemoves(DotSet? observed) => null;
 
-    public virtual Sliced<OperationError?> Stage(EditDocument edit, OperationStager stager) =>
-        new DocumentStaging(stager).Stage(edit);
+    public virtual Sliced<OperationError?> Stage(EditDocument edit, OperationStager stager, ElementMatches matches) =>
+        new DocumentStaging(stager, matches).Stage(edit);
 
     /// <summary>Any marker keeps the members, even one that loses: the winner may be removed alone.</summary>
     public virtual bool KeepsMembers(ItemTree tree, ReadOnlySpan<byte> place) => Orphans.HasMarker(tree, place);

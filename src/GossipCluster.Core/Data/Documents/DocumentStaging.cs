@@ -10,14 +10,14 @@ namespace GossipCluster.Core.Data.Documents;
 /// A set or remove supersedes everything at and below its place. A set of an object then writes all members and a marker. A write inside
 /// an object never writes the marker, so it cannot bring back an object that was removed at the same time.
 /// </remarks>
-internal sealed class DocumentStaging(OperationStager stager)
+internal sealed class DocumentStaging(OperationStager stager, ElementMatches matches)
 {
     private readonly KeyCursor _cursor = stager.Cursor;
     private DocumentWriter _writer;
 
     private DocumentGuards? _guards;
 
-    private TextStaging Texts => field ??= new TextStaging(stager);
+    private TextStaging Texts => field ??= new TextStaging(stager, matches);
 
     /// <summary>A guard cannot see what the other side of a split does to elements, so the set must not rewrite them.</summary>
     private bool SetsGuardedArray =>

@@ -70,8 +70,13 @@ internal sealed class DocumentType() : TypeDefinition(DataType.Document), IHasMe
     /// <summary>A document exists only with a version, which comes before its members.</summary>
     public override bool CanMakeKeyExist(ReadOnlySpan<byte> path) => path[1] <= ItemPath.Value;
 
-    public override bool MayShareIncrements(ItemTree tree, ReadOnlySpan<byte> path) =>
-        DocumentPath.HolderOf(path).Length > 1 && RivalPlaces.Of(tree, DocumentPath.PlaceOf(path)).Count > 0;
+    public override bool MayShareIncrements(ItemTree tree, ReadOnlySpan<byte> path)
+    {
+        var holder = DocumentPath.HolderOf(path);
+        if (holder.IsEmpty) return false;
+
+        return DisputedWrites.In(tree) is not null || (holder.Length > 1 && RivalPlaces.Of(tree, DocumentPath.PlaceOf(path)).Count > 0);
+    }
 
     public override DotSet? LimitOfRemoves(DotSet? observed, OperationStager stager) =>
         DocumentRules.In(stager.Settled.Features).LimitOfRemoves(observed);

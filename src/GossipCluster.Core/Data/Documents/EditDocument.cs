@@ -73,13 +73,14 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
         if (stager.Ids.Id is { } repeated && DocumentNotes.Names(cursor.Tree, cursor.Root, repeated)) return DocumentErrors.NeedsState;
 
         stager.Ids.DropIfNotesAreFull();
-        if (await DocumentRules.In(stager.Settled.Features).Stage(this, stager) is { } refused)
+        var matches = new ElementMatches();
+        if (await DocumentRules.In(stager.Settled.Features).Stage(this, stager, matches) is { } refused)
         {
             var hasFailedLocally = refused.Problem == OperationProblem.GuardFailed && IsLocal && !stager.Decides;
             return hasFailedLocally ? refused with { Problem = OperationProblem.LocalGuardFailed } : refused;
         }
 
-        if (stager.Ids.Id is not null) receipt!.Add(stager);
+        if (stager.Ids.Id is not null) receipt!.Add(stager, Attempt.Of(stager, matches)?.ToBytes());
         return null;
     }
 

@@ -27,10 +27,11 @@ internal sealed class ExcerptItems(byte[][] fields)
             if (!MoveToWanted(ref others) || !AreEqual(ones.Current, others.Current)) return false;
         }
 
-        return !MoveToWanted(ref others);
+        // A receipt can undo another attempt of its write.
+        return !MoveToWanted(ref others) && DisputedWrites.In(one) is null && DisputedWrites.In(other) is null;
     }
 
-    /// <summary>Null unless the members have only versions, and neither a note nor a time concerns them.</summary>
+    /// <summary>Null unless the members have only versions outside texts, and neither a note nor a time concerns them.</summary>
     public DocumentValue? TryRead(ItemTree tree, ReplicaTable table)
     {
         var root = tree.RootByte;
@@ -40,7 +41,8 @@ internal sealed class ExcerptItems(byte[][] fields)
         wanted.Clear();
         for (var items = tree.GetEnumerator(); MoveToWanted(ref items);)
         {
-            if (items.Current.Path[0] != root || !DocumentPath.IsVersion(items.Current.Path)) return null;
+            var path = items.Current.Path;
+            if (path[0] != root || !DocumentPath.IsVersion(path) || !DocumentPath.HolderOf(path).IsEmpty) return null;
             wanted.Add(items.Current);
         }
 

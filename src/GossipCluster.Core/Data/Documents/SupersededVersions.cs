@@ -23,6 +23,9 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
     /// <summary>When the newest superseded write began, in milliseconds since 1970 UTC.</summary>
     public long NewestMadeAt { get; private set; }
 
+    /// <summary>True once the write has superseded an item inside a text, or a text with its last element.</summary>
+    public bool HasTakenFromText { get; private set; }
+
     /// <summary>A delete is at the empty path.</summary>
     private byte[] Place => _cursor.Path.IsEmpty ? [_cursor.Root] : _cursor.Path.ToArray();
 
@@ -45,6 +48,7 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
     /// <summary>Takes a version or an owner item at or below the cursor.</summary>
     public bool TryTake(in ItemView item)
     {
+        HasTakenFromText |= !DocumentPath.HolderOf(item.Path).IsEmpty;
         if (!DocumentPath.MayHaveOwners(item.Path)) return false;
 
         var version = new DocumentItem(item.Payload);
@@ -75,6 +79,7 @@ internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder de
     /// <summary>Supersedes one version or append at the cursor. The items of its write below that place still count.</summary>
     public void TakeOnly(in ItemEdit item, byte node)
     {
+        HasTakenFromText = true;
         delta.Supersede(item.Slot, item.Counter);
         delta.EndGroup(item.Path.Span, isBelow: false);
 

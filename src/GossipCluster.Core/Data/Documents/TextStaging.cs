@@ -6,7 +6,7 @@ namespace GossipCluster.Core.Data.Documents;
 
 /// <summary>Stages steps on and inside an <see cref="EditedText"/> at the cursor (docs/design.md#0084).</summary>
 /// <remarks>Inside a text there are no markers: every new object is a text too. The items with that text are the owners.</remarks>
-internal sealed class TextStaging(OperationStager stager)
+internal sealed class TextStaging(OperationStager stager, ElementMatches matches)
 {
     private static readonly Set EmptyObject = new("{}"u8.ToArray());
 
@@ -14,6 +14,8 @@ internal sealed class TextStaging(OperationStager stager)
     private readonly DocumentWriter _writer = new(stager);
 
     public ReadBudget Budget { get; } = new(stager);
+
+    public ElementMatches Matches => matches;
 
     public async Sliced<OperationError?> Change(DocumentStep? step, EditedText value, IReadOnlyList<Creation> owners)
     {

@@ -8,6 +8,11 @@ namespace GossipCluster.Core.Data.Types;
 /// <remarks>A receipt is a note about a place without items. It outlasts deletes and expiry until its id is settled.</remarks>
 internal sealed class WriteReceipt
 {
+    /// <summary>The length of its path. The data type can add details behind that.</summary>
+    public const int PathBytes = PrefixBytes + WriteId.ByteCount + sizeof(ulong);
+
+    private const int PrefixBytes = 3;
+
     private readonly byte[] _bytes = new byte[WriteId.ByteCount + sizeof(ulong)];
 
     public WriteReceipt(WriteId id, Operation change)
@@ -18,11 +23,16 @@ internal sealed class WriteReceipt
         XxHash3.Hash(form.Written, _bytes.AsSpan(WriteId.ByteCount));
     }
 
+    /// <summary>What the paths of all receipts of a key begin with. The id follows.</summary>
+    public static byte[] PrefixOf(byte root) => [root, ItemPath.Removed, ItemPath.Life];
+
+    public static UInt128 IdOf(ReadOnlySpan<byte> path) => WriteId.NumberOf(path[PrefixBytes..]);
+
     /// <summary>The ids of the writes that have a receipt in a key, and can still be repeated.</summary>
     public static List<UInt128> UnsettledIn(ItemTree tree, SettledItems settled)
     {
         List<UInt128> ids = [];
-        foreach (ref readonly var note in tree.Below([tree.RootByte, ItemPath.Removed, ItemPath.Life]))
+        foreach (ref readonly var note in tree.Below(PrefixOf(tree.RootByte)))
         {
             if (note.Path is [_, _, _, .. { Length: > WriteId.ByteCount } id] && !settled.IsSettled(id)) ids.Add(WriteId.NumberOf(id));
         }
@@ -35,9 +45,9 @@ internal sealed class WriteReceipt
     /// <summary>For a key that has the id: an error if that was another write.</summary>
     public OperationError? RefuseOther(OperationStager stager) => Has(stager.Cursor, _bytes) ? null : OperationError.IdReused(stager.Type);
 
-    public void Add(OperationStager stager)
+    public void Add(OperationStager stager, ReadOnlySpan<byte> details = default)
     {
-        using var place = stager.Cursor.Enter(ItemPath.Life, _bytes);
+        using var place = stager.Cursor.Enter(ItemPath.Life, details.IsEmpty ? _bytes : [.. _bytes, .. details]);
         IdStaging.WriteRemoved(stager.Writer.Payload, isBelow: false, [WriteId.NumberOf(_bytes)]);
         stager.Writer.AddNote(ItemPath.Removed);
     }

@@ -28,6 +28,12 @@ public sealed class ElementWireTests
         + "0b030b016f012900018bcfe5680100000000000105a09c0110286ee37e0161001000000000000002017b2261223a317d170b0507018bcfe568010000"
         + "00000001c520e089da74a5be0d00018bcfe5680100000000000100";
 
+    // The end of that delta, as release 0.6 wrote it, and as it is written today.
+    private const string ReceiptBytes = "170b0507018bcfe56801000000000001c520e089da74a5be0d00018bcfe5680100000000000100";
+
+    private const string ReceiptWithAttemptBytes =
+        "240b0507018bcfe56801000000000001c520e089da74a5be6990949cbd3b7f8e00000001000d00018bcfe5680100000000000100";
+
     private static readonly DocumentStep.OnElements Elements =
         new([new(Selector("7#2"), Remove), new(Selector("{}"), Edit("/s/~=1", Increment(.5m, atLeast: 0)).Root)])
         {
@@ -50,7 +56,17 @@ public sealed class ElementWireTests
 
         Assert.Equal("{'l':[7,8,{'s':[1.5,2]},9],'o':{'a':1}}", copies.Merged());
         Assert.Equal(EditBytes, Show.Hex(writer.ToArray()));
-        Assert.Equal(DeltaBytes, Show.Hex(delta.Bytes));
+        Assert.Equal(DeltaBytes[..^ReceiptBytes.Length] + ReceiptWithAttemptBytes, Show.Hex(delta.Bytes));
+    }
+
+    [Fact]
+    public void A_delta_whose_receipt_has_no_attempt_is_still_read()
+    {
+        var copies = Started();
+
+        TestReplicas.Feed(copies.B, [new Record(RecordKind.Delta, Convert.FromHexString(DeltaBytes))]);
+
+        Assert.Equal("{'l':[7,8,{'s':[1.5,2]},9],'o':{'a':1}}", TextAt(copies.B));
     }
 
     [Slow]
