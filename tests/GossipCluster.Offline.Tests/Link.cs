@@ -12,6 +12,9 @@ public sealed class Link() : DelegatingHandler(new SocketsHttpHandler { UseProxy
     /// <summary>Answers in place of the application, unless it returns null.</summary>
     public Func<JsonObject, HttpResponseMessage?>? Proxy { get; set; }
 
+    /// <summary>Runs before each request.</summary>
+    public Func<Task>? Before { get; set; }
+
     public bool LosesReplies { get; set; }
 
     public static HttpResponseMessage Answer(int status, string body = "") =>
@@ -27,6 +30,8 @@ public sealed class Link() : DelegatingHandler(new SocketsHttpHandler { UseProxy
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        if (Before is { } before) await before();
+
         var body = JsonNode.Parse(await request.Content!.ReadAsStringAsync(cancellationToken))!.AsObject();
         var answer = Proxy?.Invoke(body);
         Requests.Enqueue(body);

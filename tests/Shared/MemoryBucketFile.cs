@@ -15,6 +15,8 @@ internal sealed class MemoryBucketFile : IBucketFile
 
     public string? TextOf(string key) => _content.Documents.GetValueOrDefault(key)?.Json;
 
+    public string PendingTextOf(string key) => _content.Pending[key]!.Json!;
+
     public string SavedTextOf(long id) => _content.Saved[id]!.Json!;
 
     public IReadOnlyList<Change> KeptChanges(long firstId, long lastId) =>
@@ -27,6 +29,8 @@ internal sealed class MemoryBucketFile : IBucketFile
         CommitCount++;
         _content = _content with { State = write.State };
         Store(write.Documents, _content.Documents);
+        foreach (var key in write.Published) Publish(key);
+        Store(write.Pending, _content.Pending);
         Store(write.Changes, _content.Changes);
         Store(write.Kept, _content.Kept);
         Store(write.Saved, _content.Saved);
@@ -47,5 +51,11 @@ internal sealed class MemoryBucketFile : IBucketFile
             if (row is null) table.Remove(key);
             else table[key] = row;
         }
+    }
+
+    private void Publish(string key)
+    {
+        _content.Pending.Remove(key, out var pending);
+        if (TextOf(key) is BucketWrite.StoredText) _content.Documents[key] = pending;
     }
 }

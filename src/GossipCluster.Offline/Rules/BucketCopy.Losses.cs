@@ -61,7 +61,7 @@ internal sealed partial class BucketCopy
         EndRun();
         NoteReset(ResetCause.None);
         _newest = null;
-        _openRanges = [string.Empty];
+        _progress = _progress.Restarted() with { Open = [string.Empty] };
         _hasComparedSinceFallback = false;
         return received;
     }

@@ -23,22 +23,21 @@ internal sealed partial class BucketCopy
         Stored.Reports.Receive(request, reply, write);
         if (request.Mark is not null && write.State.Era != State.Era) return ReceiveNewEra(reply, write);
 
-        var comparison = new RangeComparison(_confirmed, reply.Ranges, request.Have);
-        var unanswered = _openRanges.DefaultIfEmpty(string.Empty).Skip(reply.Ranges.Count);
-        List<string> open = [.. unanswered, .. comparison.Differing];
-        var lastSync = open.Count == 0 ? now : LastSync;
-
+        var comparison = new RangeComparison(Stored.Pending.Tags, reply.Ranges, request.Have);
         var outcomes = Decide(request, reply, write);
-        new Download(Stored, comparison, write).Store(now);
+        var progress = new Download(Stored, comparison, write).Store(_progress, reply.Ranges, now);
+        var hasEnded = progress.Open.Count == 0;
+        var lastSync = hasEnded ? now : LastSync;
+
         if (!State.IsRecovering) Stored.Kept.DropOldest(write);
-        if (open.Count == 0 && !IsResending) write.State = write.State with { IsRecovering = false, SavesDocuments = false };
+        if (hasEnded && !IsResending) write.State = write.State with { IsRecovering = false, SavesDocuments = false };
         write.State = IsIdle(write, lastSync) ? State : write.State with { LastSync = lastSync };
         var received = CommitAndDescribe(write, outcomes);
 
         if (outcomes.HasFoundFork || !CanContinueRun(reply.Outcomes)) EndRun();
         _newest = null;
-        _openRanges = open;
-        _hasComparedSinceFallback |= open.Count == 0;
+        _progress = progress;
+        _hasComparedSinceFallback |= hasEnded;
         _isNodeIndexing = reply.Ranges.Count == 0 && (request.Ranges.Count > 0 || reply.Revision == request.Revision);
         _changeBudget.Passed(request.Changes);
         _rangeBudget.Passed(request.Ranges);

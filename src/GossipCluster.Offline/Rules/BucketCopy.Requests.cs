@@ -13,8 +13,7 @@ internal sealed partial class BucketCopy
     private readonly RequestBudget<RangeQuestion> _rangeBudget = new(RequestJson.Write);
     private readonly RequestBudget<TaggedDocument> _haveBudget = new(RequestJson.Write);
 
-    // The prefixes that the current comparison has yet to ask for. Without any, the next request starts at the root.
-    private List<string> _openRanges = [];
+    private DownloadProgress _progress;
     private SyncRequest? _newest;
     private long? _unsendableId;
 
@@ -22,7 +21,7 @@ internal sealed partial class BucketCopy
     // because writers can leave the index behind again before the next request.
     private bool _isNodeIndexing;
 
-    public bool IsComparing => _openRanges.Count > 0;
+    public bool IsComparing => _progress.Open.Count > 0;
 
     /// <summary>True while a restored cluster lacks kept changes.</summary>
     public bool IsResending => Stored.Kept.Resent.Count > 0;
@@ -43,7 +42,7 @@ internal sealed partial class BucketCopy
     /// <summary>Makes the next comparison see all that the bucket has by now. Downloaded documents stay.</summary>
     public void RestartComparison()
     {
-        _openRanges = [];
+        _progress = _progress.Restarted();
         _newest = null;
     }
 
@@ -56,8 +55,7 @@ internal sealed partial class BucketCopy
 
         // A download would take away what the device is about to bring back. Only basic steps need it.
         var rangesMax = IsResending && !_fallsBack ? 0 : _rules.RangesMax;
-        var questions = _openRanges.DefaultIfEmpty(string.Empty).Take(rangesMax)
-            .Select(prefix => _confirmed.QuestionFor(prefix, _rules.ListedTagsMax));
+        var questions = _progress.Questions(Stored.Pending.Tags).Take(rangesMax);
 
         var sent = _changeBudget.Take(changes, uploadBytesMax);
         var asked = _rangeBudget.Take(questions);

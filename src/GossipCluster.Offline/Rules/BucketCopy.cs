@@ -29,6 +29,7 @@ internal sealed partial class BucketCopy
         Stored = new StoredBucket(file, _rules);
         _confirmed = Stored.Confirmed;
         _outbox = Stored.Outbox;
+        _progress = new DownloadProgress(_rules);
         _ageAtOpen = State.Age;
         LastSync = State.LastSync;
     }

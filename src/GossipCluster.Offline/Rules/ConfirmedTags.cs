@@ -9,11 +9,14 @@ internal sealed class ConfirmedTags
 {
     public const int HashDigits = 16;
 
-    private readonly Dictionary<string, Entry> _byKey = new(StringComparer.Ordinal);
-    private readonly SortedSet<Entry> _byHash = new(Comparer<Entry>.Create(Compare));
-    private ulong _rootSum;
+    private static readonly Comparer<Entry> ByHash = Comparer<Entry>.Create(Compare);
+
+    private Dictionary<string, Entry> _byKey = new(StringComparer.Ordinal);
+    private SortedSet<Entry> _byHash = new(ByHash);
 
     public IEnumerable<string> Keys => _byKey.Keys;
+
+    public ulong RootSum { get; private set; }
 
     public static string HashOf(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)), 0, HashDigits / 2);
 
@@ -23,6 +26,9 @@ internal sealed class ConfirmedTags
         return Enumerable.Range(0, hash.Length + 1).Any(digits => prefixes.Contains(hash[..digits]));
     }
 
+    public ConfirmedTags Copy() =>
+        new() { _byKey = new(_byKey, StringComparer.Ordinal), _byHash = new(_byHash, ByHash), RootSum = RootSum };
+
     public Entry? Find(string key) => _byKey.GetValueOrDefault(key);
 
     /// <summary>Adds, replaces or (with null) removes a document.</summary>
@@ -31,7 +37,7 @@ internal sealed class ConfirmedTags
         if (_byKey.Remove(key, out var old))
         {
             _byHash.Remove(old);
-            _rootSum -= old.Tag;
+            RootSum -= old.Tag;
         }
 
         if (document is null) return;
@@ -39,7 +45,7 @@ internal sealed class ConfirmedTags
         var entry = new Entry(HashOf(key), key, document.Tag, IsTooLarge: document.Json is null, document.Identity);
         _byKey.Add(key, entry);
         _byHash.Add(entry);
-        _rootSum += entry.Tag;
+        RootSum += entry.Tag;
     }
 
     // The letter g follows all hexadecimal digits.
@@ -50,7 +56,7 @@ internal sealed class ConfirmedTags
     /// <summary>The root goes as a sum, so that an idle sync is small. A small range goes as tags, which saves a request.</summary>
     public RangeQuestion QuestionFor(string prefix, int tagsMax)
     {
-        if (prefix.Length == 0) return new RangeQuestion(prefix, _rootSum, Tags: null);
+        if (prefix.Length == 0) return new RangeQuestion(prefix, RootSum, Tags: null);
 
         var tags = In(prefix).Take(tagsMax + 1).Select(entry => entry.Tag).ToList();
         return new RangeQuestion(prefix, SumOf(prefix), tags.Count <= tagsMax ? tags : null);

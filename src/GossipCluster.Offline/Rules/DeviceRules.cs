@@ -9,6 +9,9 @@ internal sealed record DeviceRules
 
     public int RangesMax { get; init; } = 256;
 
+    /// <summary>How many passes of a download may end without the documents of one moment: see <see cref="DownloadProgress"/>.</summary>
+    public int PassesMax { get; init; } = 8;
+
     /// <summary>A range with more documents is sent as a sum.</summary>
     public int ListedTagsMax { get; init; } = 32;
 

@@ -12,6 +12,9 @@ internal interface IBucketFile
     /// <summary>The text of a confirmed document; null if it is missing or too large.</summary>
     string? TextOf(string key);
 
+    /// <summary>The text of a pending document that is not too large.</summary>
+    string PendingTextOf(string key);
+
     string SavedTextOf(long id);
 
     /// <summary>The kept changes within these ids, in order. Damaged ones are left out.</summary>
@@ -24,10 +27,19 @@ internal interface IBucketFile
 /// <summary>One transaction of the file.</summary>
 internal sealed record BucketWrite(BucketState State)
 {
+    /// <summary>Stands for the text of a document that the file has already.</summary>
+    public const string StoredText = "";
+
     public BucketState State { get; set; } = State;
 
     /// <summary>By key. Null deletes the document.</summary>
     public Dictionary<string, TaggedDocument?> Documents { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The same for <see cref="PendingDocuments"/>.</summary>
+    public Dictionary<string, TaggedDocument?> Pending { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The keys in <see cref="Documents"/> that were pending. With <see cref="StoredText"/>, the pending text counts.</summary>
+    public HashSet<string> Published { get; } = new(StringComparer.Ordinal);
 
     /// <summary>By id. Null deletes the change.</summary>
     public SortedDictionary<long, Change?> Changes { get; } = [];
@@ -38,7 +50,11 @@ internal sealed record BucketWrite(BucketState State)
 
     public SortedDictionary<long, FailureReport?> Reports { get; } = [];
 
-    public bool HasRows => Documents.Count + Changes.Count + Kept.Count + Saved.Count + Reports.Count > 0;
+    public bool HasRows => Documents.Count + Pending.Count + Changes.Count + Kept.Count + Saved.Count + Reports.Count > 0;
+
+    /// <summary>The text of one of its <see cref="Documents"/>, before the file takes it; null if it is deleted or too large.</summary>
+    public string? TextOf(string key, IBucketFile file) =>
+        Documents[key]?.Json is StoredText ? file.PendingTextOf(key) : Documents[key]?.Json;
 }
 
 /// <summary>The mark as the device knows it. <paramref name="Start"/> is the greatest start of a run that it has seen.</summary>

@@ -27,6 +27,10 @@ internal sealed class RangeComparison
     /// <summary>The smaller ranges that the device must ask for.</summary>
     public List<string> Differing { get; } = [];
 
+    /// <summary>The sum of all tags once the documents are stored.</summary>
+    public ulong SumAfter => Documents.Aggregate(
+        _confirmed.RootSum, (sum, row) => unchecked(sum + (row.Value?.Tag ?? 0) - (_confirmed.Find(row.Key)?.Tag ?? 0)));
+
     /// <summary>True if the device gets or has this document, or its absence, as of the moment of the reply.</summary>
     public bool Settles(string key) => ConfirmedTags.IsInAny(key, _settled);
 

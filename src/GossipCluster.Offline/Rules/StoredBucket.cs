@@ -13,6 +13,7 @@ internal sealed class StoredBucket
     {
         _file = file;
         Rules = rules;
+        Pending = new PendingDocuments(Confirmed);
         Kept = new KeptChanges(file, rules);
         Saved = new SavedVersions(file);
         Starts = new StartDocuments(Outbox);
@@ -25,6 +26,8 @@ internal sealed class StoredBucket
     public BucketState State { get; private set; } = BucketState.New;
 
     public ConfirmedTags Confirmed { get; } = new();
+
+    public PendingDocuments Pending { get; }
 
     public Outbox Outbox { get; } = new();
 
@@ -54,6 +57,9 @@ internal sealed class StoredBucket
         { IsTooLarge: true } => "{}",
         _ => _file.TextOf(key),
     };
+
+    public string? ConfirmedTextAfter(BucketWrite write, string key) =>
+        write.Documents.ContainsKey(key) ? write.TextOf(key, _file) : ConfirmedText(key);
 
     /// <summary>True if a change builds on one that is refused or withdrawn, and has not been repeated.</summary>
     public bool LacksBase(Change change) => change.HasLostBase || change.Follows.Any(id => Outbox.Find(id)?.Refusal is not null);
@@ -91,5 +97,7 @@ internal sealed class StoredBucket
             Confirmed.Store(key, document);
             Outbox.Views.GetValueOrDefault(key)?.Invalidate();
         }
+
+        Pending.Remember(write);
     }
 }

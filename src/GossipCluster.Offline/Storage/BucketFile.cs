@@ -21,15 +21,17 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
         foreach (var report in LoadRows("reports", StoredJson.Rows.FailureReport)) all.Reports[report.Place] = report;
         foreach (var saved in LoadRows("saved", StoredJson.Rows.SavedVersion)) all.Saved[saved.Id] = saved;
         LoadKept(all);
-
-        var documents = file.Query("SELECT key, tag, json, checksum, identity FROM documents WHERE bucket = ?1", IntactDocumentOf, bucket);
-        foreach (var document in documents.OfType<TaggedDocument>()) all.Documents[document.Key] = document;
+        foreach (var document in LoadDocuments("documents")) all.Documents[document.Key] = document;
+        foreach (var document in LoadDocuments("pending")) all.Pending[document.Key] = document;
         return all;
     }
 
     public string? TextOf(string key) => file
         .Query("SELECT json FROM documents WHERE bucket = ?1 AND key = ?2 AND json NOT NULL", row => row.GetString(0), bucket, key)
         .FirstOrDefault();
+
+    public string PendingTextOf(string key) =>
+        file.Query("SELECT json FROM pending WHERE bucket = ?1 AND key = ?2", row => row.GetString(0), bucket, key).Single();
 
     public string SavedTextOf(long id) =>
         file.Query("SELECT document FROM saved WHERE bucket = ?1 AND id = ?2", row => row.GetString(0), bucket, id).Single();
@@ -51,8 +53,9 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
         foreach (var (id, report) in write.Reports) Store("reports", id, report, StoredJson.Rows.FailureReport);
         foreach (var (id, kept) in write.Kept) Store(id, kept);
         foreach (var (id, saved) in write.Saved) Store(id, saved);
-        foreach (var (key, document) in write.Documents) Store(key, document);
-        Indexes.Update(write.Documents);
+        foreach (var (key, document) in write.Pending) Store("pending", key, document);
+        foreach (var (key, document) in write.Documents) Confirm(key, document, wasPending: write.Published.Contains(key));
+        Indexes.Update(write.Documents, TextOf);
     });
 
     public void Delete() => file.InTransaction(() =>
@@ -60,7 +63,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
         file.NoteDeletion();
         Indexes.Delete();
         file.Execute("UPDATE device SET removed_start = max(removed_start, ?1)", LoadState().Start);
-        string[] tables = ["buckets", "changes", "documents", "kept", "reports", "saved"];
+        string[] tables = ["buckets", "changes", "documents", "kept", "pending", "reports", "saved"];
         foreach (var table in tables) file.Execute($"DELETE FROM {table} WHERE bucket = ?1", bucket);
     });
 
@@ -83,7 +86,7 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
             Identity = row.IsDBNull(4) ? null : (uint)row.GetInt64(4),
         };
         if (ChecksumOf(document) != row.GetInt64(3)) return null;
-        return document.Json is null ? document : document with { Json = string.Empty };
+        return document.Json is null ? document : document with { Json = BucketWrite.StoredText };
     }
 
     /// <summary>The mark of a removed bucket stays. If the bucket is added again, its runs must start above the old ones.</summary>
@@ -94,6 +97,10 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
         $"SELECT json, checksum FROM {table} WHERE bucket = ?1 AND {condition}",
         row => IntactRowOf(row, contract) ?? throw file.Damaged($"a row of the table '{table}' has a wrong checksum"),
         bucket);
+
+    private IEnumerable<TaggedDocument> LoadDocuments(string table) => file
+        .Query($"SELECT key, tag, json, checksum, identity FROM {table} WHERE bucket = ?1", IntactDocumentOf, bucket)
+        .OfType<TaggedDocument>();
 
     private void LoadKept(BucketWrite all)
     {
@@ -106,7 +113,8 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
     /// <summary>Dropping an applied change removes nothing while its documents exist. So a till that only sells needs no rewrite.</summary>
     private bool RemovesData(BucketWrite write)
     {
-        if (write.Documents.ContainsValue(null) || write.Saved.ContainsValue(null) || write.Reports.ContainsValue(null)) return true;
+        if (write.Documents.ContainsValue(null) || write.Pending.ContainsValue(null)) return true;
+        if (write.Saved.ContainsValue(null) || write.Reports.ContainsValue(null)) return true;
         if (DeletedChanges("changes", write.Changes).Any(change => change is not { HasFailed: false })) return true;
 
         return DeletedChanges("kept", write.Kept).Any(change => change is null || change.Steps.Any(step => TextOf(step.Key) is null));
@@ -144,10 +152,18 @@ internal sealed class BucketFile(CopyFile file, string bucket) : IBucketFile
         else file.Execute("REPLACE INTO saved VALUES (?1, ?2, ?3, ?4, ?5)", bucket, id, json, ChecksumOf(json), saved!.Json);
     }
 
-    private void Store(string key, TaggedDocument? document)
+    private void Confirm(string key, TaggedDocument? document, bool wasPending)
     {
-        const string Replace = "REPLACE INTO documents VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
-        if (document is null) file.Execute("DELETE FROM documents WHERE bucket = ?1 AND key = ?2", bucket, key);
-        else file.Execute(Replace, bucket, key, (long)document.Tag, document.Json, ChecksumOf(document), (long?)document.Identity);
+        const string Move = "REPLACE INTO documents SELECT * FROM pending WHERE bucket = ?1 AND key = ?2";
+        if (document?.Json is BucketWrite.StoredText) file.Execute(Move, bucket, key);
+        else Store("documents", key, document);
+        if (wasPending) Store("pending", key, document: null);
+    }
+
+    private void Store(string table, string key, TaggedDocument? document)
+    {
+        var replace = $"REPLACE INTO {table} VALUES (?1, ?2, ?3, ?4, ?5, ?6)";
+        if (document is null) file.Execute($"DELETE FROM {table} WHERE bucket = ?1 AND key = ?2", bucket, key);
+        else file.Execute(replace, bucket, key, (long)document.Tag, document.Json, ChecksumOf(document), (long?)document.Identity);
     }
 }

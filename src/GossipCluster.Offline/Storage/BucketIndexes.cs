@@ -2,6 +2,7 @@ using System.Diagnostics;
 using GossipCluster.Client.Queries;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Queries;
+using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Offline.Storage;
 
@@ -77,14 +78,14 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
         return _tooLargeKeys;
     }
 
-    /// <summary>Takes the documents of a transaction. Null deletes one.</summary>
-    public void Update(Dictionary<string, TaggedDocument?> documents)
+    /// <summary>Takes the documents of a transaction. Null deletes one. The file has them already.</summary>
+    public void Update(Dictionary<string, TaggedDocument?> documents, Func<string, string?> textOf)
     {
         foreach (var (key, document) in documents)
         {
             if (document is { Json: null }) _tooLargeKeys?.Add(key);
             foreach (var id in Ids.Values) file.Execute("DELETE FROM entries WHERE member = ?1 AND key = ?2", id, key);
-            if (Ids.Count > 0 && document?.Json is { } text) AddEntries(key, text, Ids);
+            if (Ids.Count > 0 && document?.Json is { } text) AddEntries(key, text is BucketWrite.StoredText ? textOf(key)! : text, Ids);
         }
     }
 

@@ -32,6 +32,13 @@ internal sealed partial class CopyFile
         ALTER TABLE device ADD COLUMN has_deletions INTEGER NOT NULL DEFAULT 0;
         """;
 
+    // Version 0.6 can still open the file: its rows are only a cache, which each comparison checks.
+    private const string PendingTable = """
+        CREATE TABLE IF NOT EXISTS pending (
+          bucket TEXT NOT NULL, key TEXT NOT NULL, tag INTEGER NOT NULL, json TEXT, checksum INTEGER NOT NULL, identity INTEGER,
+          PRIMARY KEY (bucket, key));
+        """;
+
     private void CreateOrCheck(string newDevice)
     {
         if (NumberOf("PRAGMA application_id") == 0 && NumberOf("SELECT count(*) FROM sqlite_schema") == 0)
@@ -45,6 +52,8 @@ internal sealed partial class CopyFile
             throw new InvalidDataException($"{_path} was written by a newer version of GossipCluster.Offline. Upgrade the application.");
         if (Query("PRAGMA integrity_check(1)", row => row.GetString(0)) is [not "ok" and var fault, ..]) throw Damaged(fault);
         if (NumberOf("SELECT count(*) FROM device") != 1) throw Damaged("the name of the device is missing");
+
+        Execute(PendingTable);
         if (NumberOf("SELECT count(*) FROM sqlite_schema WHERE name = 'kept'") == 0) UpgradeToFormat2();
     }
 

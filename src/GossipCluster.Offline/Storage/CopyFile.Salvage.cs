@@ -10,7 +10,7 @@ internal sealed partial class CopyFile
     private const string CopyDocuments = "INSERT INTO salvaged.documents SELECT * FROM main.documents WHERE rowid >= ?1 LIMIT ?2";
 
     // The next sync brings the documents, and the next query builds its index.
-    private static readonly string[] ReplaceableTables = ["documents", "members", "entries"];
+    private static readonly string[] ReplaceableTables = ["documents", "pending", "members", "entries"];
 
     private void CheckOrSalvage(string newDevice)
     {
@@ -24,6 +24,7 @@ internal sealed partial class CopyFile
             if (NumberOf("PRAGMA user_version") != Format) throw;
 
             ReplaceBy(WriteReadableRows, _key);
+            Execute(PendingTable);
             Trace.TraceWarning($"{_path} was damaged. The next sync downloads the documents that it has lost.");
         }
     }

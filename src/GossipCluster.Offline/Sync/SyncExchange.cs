@@ -25,7 +25,8 @@ internal sealed class SyncExchange(
 
         copy.NoteConnection(isOnline: true, copy.Status.LastError);
         report(received, cancel);
-        return received.ChangedKeys.Count > 0 || reply.Revision != request.Revision || reply.Ranges.Any(range => range.Sums is not null);
+        var hasNews = reply.Ranges.Any(range => range.Sums is not null || range.Documents.Count + range.Kept.Count + range.Gone.Count > 0);
+        return hasNews || received.ChangedKeys.Count > 0 || reply.Revision != request.Revision;
     }
 
     private static GossipClusterException BackupIsTooOld() =>

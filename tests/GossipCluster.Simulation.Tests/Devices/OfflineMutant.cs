@@ -59,6 +59,9 @@ public enum OfflineMutant
     /// <summary>A mark keeps fewer refusals than its limit says.</summary>
     MarkTooSmall,
 
+    /// <summary>A device shows the documents of each reply at once.</summary>
+    ShowsEachReply,
+
     /// <summary>A request that waits is never answered.</summary>
     NeverWakes,
 }

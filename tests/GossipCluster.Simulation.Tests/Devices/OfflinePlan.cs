@@ -30,6 +30,9 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
 
     public bool HasVersion2 { get; init; }
 
+    /// <summary>Devices give up a download of one moment after one pass. In other runs they never do.</summary>
+    public bool IsImpatient { get; init; }
+
     /// <summary>The rules of nodes, without the mutant.</summary>
     private DeviceSizes OfNodes { get; init; } = new();
 
@@ -42,6 +45,7 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
         DoubtsUnsentChanges = Mutant != OfflineMutant.OutboxSurvivesMark,
         FollowsCreations = Mutant != OfflineMutant.IgnoresRefusedCreation,
         EditsNeverCreate = Mutant != OfflineMutant.EditsCreate,
+        PassesMax = Mutant == OfflineMutant.ShowsEachReply ? 0 : IsImpatient ? 1 : int.MaxValue,
         OffersVersion2 = HasVersion2,
         ExpectedLengthMin = 0,
 
@@ -107,6 +111,6 @@ internal sealed record OfflinePlan(OfflineMutant Mutant = OfflineMutant.None)
             RangesMax = Pick(random, 1, 8, 8),
             ListedTagsMax = Pick(random, 0, 1, 8),
         };
-        return this with { OfNodes = sizes, OfDevices = ofDevices };
+        return this with { OfNodes = sizes, OfDevices = ofDevices, IsImpatient = sizes.SpansMax == 1 };
     }
 }

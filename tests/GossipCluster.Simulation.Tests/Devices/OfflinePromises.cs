@@ -11,6 +11,7 @@ internal static class OfflinePromises
     public static readonly Promise AppliedOrReported = Always("a change is applied, or stays in the file");
     public static readonly Promise MarksAreComplete = Always("a reply knows all earlier outcomes");
     public static readonly Promise ShownOnce = Always("a device shows each change once");
+    public static readonly Promise OneMoment = IfItOccurs("a device has the documents of one moment");
     public static readonly Promise OnlyOperations = Always("only fitting operations change the bucket");
     public static readonly Promise CopiesAreEqual = Always("after a sync, the copy equals the bucket");
     public static readonly Promise EventsAreComplete = Always("events name all that has changed");
@@ -41,7 +42,7 @@ internal static class OfflinePromises
         AppliedOnce, AppliedOrReported, MarksAreComplete, ShownOnce, OnlyOperations, StaysDeleted, CopiesAreEqual, EventsAreComplete,
         ResetsAreTold, TagsMatchScan, WaitsEnd, NoTombstones, CreationsComeFirst, RefusalsAreTrue, DoubtsHaveCause, ResetsHaveCause,
         Promise.Converges, SentAgain, ForbiddenTooLate, OutboxRestored, RunDropped, RefusalDropped, RangeSplit, AppliedInFaults,
-        AppliedAfterCrash, AppliedAfterLostDisk, AppliedAfterWeeks, Woken,
+        AppliedAfterCrash, AppliedAfterLostDisk, AppliedAfterWeeks, Woken, OneMoment,
     ];
 
     /// <summary>The error names the promise, so that the test of a mutant can say which one must break.</summary>

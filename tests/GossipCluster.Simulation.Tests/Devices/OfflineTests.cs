@@ -24,6 +24,7 @@ public sealed class OfflineTests
         [OfflineMutant.RefusalBypassesMark] = (RefusalsAreTrue, 5),
         [OfflineMutant.FailuresInMemory] = (AppliedOrReported, 6),
         [OfflineMutant.DeletesNotSent] = (CopiesAreEqual, 5),
+        [OfflineMutant.ShowsEachReply] = (OneMoment, 0),
         [OfflineMutant.NeverWakes] = (WaitsEnd, 0),
     };
 

@@ -73,7 +73,12 @@ internal sealed partial class SimDevice
             var hasChanged = CheckDocument(key, comparedAt);
             if (hasChanged) _world.Require(EventsAreComplete, events.ChangedKeys.Contains(key), $"{this} changes {key} silently");
         }
+
+        if (!_plan.IsImpatient) _world.Require(OneMoment, HasOneMomentOf(keys), $"{this} has documents of different moments");
     }
+
+    private bool HasOneMomentOf(List<string> keys) => Enumerable.Range(0, _history.Moment + 1).Reverse()
+        .Any(moment => keys.TrueForAll(key => _history.At(moment, key)?.Text == File.TextOf(key)));
 
     private bool CheckDocument(string key, int? comparedAt) => View.Check(_title, key, File.TextOf(key), Copy.Read(key), comparedAt);
 

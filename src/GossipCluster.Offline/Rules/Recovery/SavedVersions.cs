@@ -55,9 +55,9 @@ internal sealed class SavedVersions(IBucketFile file)
     /// <summary>Drops the versions that the cluster has again, because other devices have sent their changes.</summary>
     public void DropReturned(BucketWrite write)
     {
-        foreach (var (key, document) in write.Documents)
+        foreach (var key in write.Documents.Keys)
         {
-            if (document?.Json is not { } text || !_byKey.TryGetValue(key, out var versions)) continue;
+            if (!_byKey.TryGetValue(key, out var versions) || write.TextOf(key, file) is not { } text) continue;
 
             var hash = HashOf(key, text);
             foreach (var saved in versions.Where(saved => saved.Hash == hash)) write.Saved[saved.Id] = null;

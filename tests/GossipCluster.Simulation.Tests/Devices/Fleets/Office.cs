@@ -15,6 +15,7 @@ internal sealed class Office
     private readonly IFleetStore _store;
     private readonly Random _random;
     private readonly Dictionary<string, Grant> _grants = [];
+    private readonly HashSet<(string User, ulong Sum)> _toldSums = [];
     private int _lastLabel = 100;
 
     public Office(IFleetStore store, Random random, FleetPlan plan)
@@ -112,7 +113,11 @@ internal sealed class Office
             var kept = answer.Kept.Select(position => sent.Request.Have[position]).Select(had => (had.Key, Text: had.Json!));
             foreach (var (key, text) in full.Concat(kept))
                 World.Require(NothingForeign, grant.Reads(key, Job.Parse(text)!), $"{sent.User} gets {key} {text} with {grant}");
-            World.Require(NothingForeign, answer.Gone.All(sent.Tags.Contains), $"{sent.User} gets a tag that it did not have");
+
+            // A device that catches up asks for the changes since a state of its own selection, whose sum it was told.
+            if (answer is { Range.Digits: 0, Sums: { } sums }) _toldSums.Add((sent.User, sums.Aggregate((sum, part) => sum + part)));
+            var catchesUp = sent.Request.Ranges is [{ Prefix: "" } root] && _toldSums.Contains((sent.User, root.Sum));
+            World.Require(NothingForeign, catchesUp || answer.Gone.All(sent.Tags.Contains), $"{sent.User} gets a tag that it did not have");
         }
     }
 }

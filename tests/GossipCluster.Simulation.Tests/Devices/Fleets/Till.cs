@@ -114,7 +114,8 @@ internal sealed partial class Till
 
         var changes = request.Changes.Select(one => $"{one.Start}.{one.Number}={sales[(one.Run, one.Number)].Label}{one.Refusal?.Error}");
         World.Trace($"{this} sends [{string.Join(' ', changes)}] in version {request.Version}, at revision {request.Revision}");
-        return new TillRequest(User, request, sales, [.. _file.Load().Documents.Values.Select(document => document!.Tag)]);
+        var documents = _file.Load().Documents.Values.Concat(_file.Load().Pending.Values);
+        return new TillRequest(User, request, sales, [.. documents.Select(document => document!.Tag)]);
     }
 
     public void Receive(SyncRequest request, SyncReply reply, int cluster)
