@@ -38,8 +38,8 @@ internal sealed class Purges(ShardContext shard, HostedReplicas replicas, Sliced
         {
             (PurgeStep.Keys, true) =>
             [
-                until.CaughtUp(), rewrites.UntilRewritten(hosted), until.RepliesAreGone(), until.ExpiredAreDeleted(),
-                until.NotesAreDeleted(),
+                until.CaughtUp(), rewrites.UntilRewritten(hosted), new LosingVersions(shard, hosted, work).UntilErased(),
+                until.RepliesAreGone(), until.ExpiredAreDeleted(), until.NotesAreDeleted(),
             ],
             (PurgeStep.Keys, false) => [],
             (PurgeStep.Copies, true) => [until.CaughtUp(), until.LogIsTrimmed(), until.TransferHasEnded(), slots.UntilReplaced(hosted)],

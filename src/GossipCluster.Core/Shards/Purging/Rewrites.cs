@@ -34,7 +34,7 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
         }
     }
 
-    /// <summary>Goes on until no text has a part that the present edits have changed or removed.</summary>
+    /// <summary>Goes on until no document has a value that the present writes have changed, removed or won against.</summary>
     public IEnumerable<PurgeWait> UntilRewritten(HostedReplica hosted)
     {
         if (hosted.Protocol.Role.Primaries[0] != shard.Self) yield break;

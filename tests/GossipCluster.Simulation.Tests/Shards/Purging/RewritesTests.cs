@@ -1,3 +1,5 @@
+using System.Text;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -37,6 +39,62 @@ public sealed class RewritesTests
         Write(Order, Edit(place, Enter(("a", Set("1")), ("b", Remove), ("c", Increment(0.5m)))));
 
         AssertPurged(Order);
+    }
+
+    public static TheoryData<string, string> Conflicts => new()
+    {
+        { "'secret'", "'tea'" }, { "['secret']", "[1]" }, { "{'a':'secret'}", "1" }, { "'secret'", "{'a':1}" },
+        { "{'a':'secret','b':1}", "{'a':2}" }, { "whole", "{'a':1}" }, { "append", "null" }, { "append", "{}" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Conflicts))]
+    public void It_erases_the_losing_value_of_a_member(string loser, string winner)
+    {
+        var losing = loser switch { "whole" => Whole("{'b':'secret'}"), "append" => Append("'secret'"), _ => Set(loser) };
+        Write(Order, Put("{'m':[]}"));
+
+        WriteConcurrently(CommandOf(Order, Edit("/m", losing)), CommandOf(Order, Edit("/m", Set(winner))));
+
+        AssertPurged(Order);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void It_erases_the_losing_one_of_two_documents(bool isWhole)
+    {
+        var loser = isWhole ? new EditDocument(Whole("{'a':'secret'}")) : Put("{'a':'secret','b':1}");
+
+        WriteConcurrently(CommandOf(Order, loser), CommandOf(Order, Put("{'a':'tea'}")));
+
+        AssertPurged(Order);
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public void It_erases_the_losing_version_of_a_register(bool isField, bool hasIds)
+    {
+        WriteConcurrently(Assignment("secret", 1), Assignment("tea", 2));
+        Assert.True(HasSecret(_story.A));
+
+        Assert.Equal(hasIds ? PurgeWait.RetryWindow : PurgeWait.Nothing, RunStep(PurgeStep.Keys, secondsMax: 12));
+        Assert.Equal(hasIds, _story.A.ReplicaOf(0).SnapshotOf(Order).State.Bytes.Span.IndexOf("secret"u8) >= 0);
+        Assert.Equal(PurgeWait.Nothing, RunStep(PurgeStep.Keys, secondsMax: 120));
+        Assert.Equal(PurgeWait.Nothing, RunStep(PurgeStep.Copies, secondsMax: 60));
+
+        Assert.DoesNotContain(_story.World.Nodes, HasSecret);
+        Assert.True(_story.B.ReplicaOf(0).SnapshotOf(Order).State.Bytes.Span.IndexOf("tea"u8) >= 0);
+
+        WriteCommand Assignment(string value, ulong number)
+        {
+            Operation assign = new Operation.Assign(Encoding.UTF8.GetBytes(value));
+            if (isField) assign = new Operation.UpdateMap([new(FieldName.Of(DataType.Register, "f"), assign)], []);
+            var id = hasIds ? new WriteId(_story.A.ReplicaOf(0).Now(), number) : (WriteId?)null;
+            return CommandOf(Order, assign) with { Type = isField ? DataType.Map : DataType.Register, Id = id };
+        }
     }
 
     [Fact]
@@ -110,7 +168,7 @@ public sealed class RewritesTests
         Write(Order, Put("{'l':['secret','tea']}"), Edit("/l/~='secret'", Remove));
         var lost = _story.World.Net.Hold(message => message.Content is HoldRequest && message.To == _story.C.Name);
 
-        Assert.Equal(PurgeWait.Rewrites, RunStep(PurgeStep.Keys, secondsMax: 20));
+        Assert.Equal(PurgeWait.Rewrites, RunStep(PurgeStep.Keys, secondsMax: 12));
 
         lost.Close();
         AssertPurged(Order);
@@ -174,6 +232,17 @@ public sealed class RewritesTests
     {
         foreach (var edit in edits) Await(Send(_story.A, CommandOf(key, edit, decides: key.IsAtomic)));
         _story.Wait(0.2);
+    }
+
+    private void WriteConcurrently(WriteCommand first, WriteCommand second)
+    {
+        _story.Split(_story.A);
+        _story.Wait(3);
+        Await(Send(_story.A, first));
+        _story.Wait(0.1);
+        Await(Send(_story.B, second));
+        _story.Split();
+        _story.Wait(10);
     }
 
     private string TextOf(Key key) => NodeOf(_story.A.ReplicaOf(0).Read(key))!.ToJsonString();
