@@ -60,6 +60,7 @@ internal sealed class IncomingFrames(
             if (kind == (byte)MessageKind.Clock) state.Clock.Receive(head, body.Span, Now);
             else if (kind != MessageRun.Fragment || link.TakeFragment(body.Span, out kind, out body))
                 Deliver(head.From, (MessageKind)kind, body);
+            else if (!link.RefusedStart.IsEmpty) delivery.DeliverRefused((MessageKind)kind, link.RefusedStart);
         }
 
         delivery.EndFrame(head, frame);

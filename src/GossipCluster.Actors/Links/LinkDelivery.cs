@@ -45,6 +45,12 @@ internal sealed class LinkDelivery(LinkState state)
         foreach (var subscriber in subscribers) subscriber.Tell(delivered);
     }
 
+    /// <summary>Takes the first bytes of a message that found no memory. A client may be waiting for it.</summary>
+    public void DeliverRefused(MessageKind kind, ReadOnlyMemory<byte> start)
+    {
+        if (kind is MessageKind.Replica or MessageKind.Coordination) KeepForShard(kind, start, isCut: true);
+    }
+
     /// <summary>Sends each shard its messages of one frame together.</summary>
     public void EndFrame(in FrameHead head, PooledBytes frame)
     {
@@ -85,7 +91,7 @@ internal sealed class LinkDelivery(LinkState state)
         foreach (var subscriber in state.Subscribers.GetValueOrDefault(MessageKind.Metadata, [])) subscriber.Tell(message);
     }
 
-    private void KeepForShard(MessageKind kind, ReadOnlyMemory<byte> body)
+    private void KeepForShard(MessageKind kind, ReadOnlyMemory<byte> body, bool isCut = false)
     {
         var reader = new WireReader(body.Span);
         var n = reader.ReadInt(QuorumProperties.NMax, "n_val");
@@ -93,6 +99,6 @@ internal sealed class LinkDelivery(LinkState state)
         if (reader.Failed || n < 1 || state.Shards.IsEmpty) return;
 
         var messageRun = _arrived[partition % state.Shards.Length] ??= [];
-        messageRun.Add(new LinkProtocol.Envelope(kind, new ReplicaAddress(n, partition), body[reader.Position..]));
+        messageRun.Add(new LinkProtocol.Envelope(kind, new ReplicaAddress(n, partition), body[reader.Position..]) { IsCut = isCut });
     }
 }

@@ -113,7 +113,11 @@ public static class LinkProtocol
     /// <param name="Kind">Replica, Coordination, Audit or Trace.</param>
     /// <param name="Replica">The replica.</param>
     /// <param name="Body">The message.</param>
-    public readonly record struct Envelope(MessageKind Kind, Core.Shards.Hosting.ReplicaAddress Replica, ReadOnlyMemory<byte> Body);
+    public readonly record struct Envelope(MessageKind Kind, Core.Shards.Hosting.ReplicaAddress Replica, ReadOnlyMemory<byte> Body)
+    {
+        /// <summary>True if it has only the first bytes, because the node had no memory for the rest.</summary>
+        public bool IsCut { get; init; }
+    }
 
     /// <summary>To the links: send me messages of this kind, as <see cref="Delivered"/>, and each <see cref="ReachabilityChanged"/>. One for each reachable node comes at once.</summary>
     public sealed record Subscribe(MessageKind Kind, IActorRef Subscriber) : INoSerializationVerificationNeeded;

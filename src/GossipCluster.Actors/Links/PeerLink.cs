@@ -73,6 +73,9 @@ internal sealed class PeerLink(NodeName self, Link link, LinkOptions options, Re
     /// <summary>Receives a fragment. True if it completes its message.</summary>
     public bool TakeFragment(ReadOnlySpan<byte> body, out byte kind, out ReadOnlyMemory<byte> envelope) => _reassembly.Take(body, out kind, out envelope);
 
+    /// <inheritdoc cref="Reassembly.RefusedStart"/>
+    public ReadOnlyMemory<byte> RefusedStart => _reassembly.RefusedStart;
+
     /// <summary>The size of a message that was dropped because it is too large; null for none. The peer may send it again and again, so this reports one a minute.</summary>
     public int? TooLarge(TimeSpan now)
     {

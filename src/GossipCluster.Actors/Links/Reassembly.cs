@@ -10,10 +10,16 @@ internal sealed class Reassembly(int messageBytesMax, ReassemblyRoom room)
 {
     private const int FirstBytes = 64 << 10;
 
+    // Enough for the replica, the type and the call of a message.
+    private const int StartBytes = 32;
+
     private readonly Gathering[] _lanes = new Gathering[2];
 
     /// <summary>The size of the last message that was too large; 0 for none.</summary>
     public int TooLarge { get; set; }
+
+    /// <summary>The first bytes of the message that the last fragment found no memory for; otherwise empty.</summary>
+    public ReadOnlyMemory<byte> RefusedStart { get; private set; }
 
     public void Clear()
     {
@@ -24,6 +30,7 @@ internal sealed class Reassembly(int messageBytesMax, ReassemblyRoom room)
     public bool Take(ReadOnlySpan<byte> fragment, out byte kind, out ReadOnlyMemory<byte> body)
     {
         body = default;
+        RefusedStart = default;
         var reader = new WireReader(fragment);
         var stream = reader.ReadVarint();
         kind = reader.ReadByte();
@@ -43,8 +50,16 @@ internal sealed class Reassembly(int messageBytesMax, ReassemblyRoom room)
             gathering = new Gathering { Stream = stream, Total = total, Bytes = [] };
         }
 
-        if (gathering.Bytes is null || gathering.Stream != stream || gathering.Filled != offset || gathering.Total != total || !MakeRoom(ref gathering, offset + part.Length))
+        if (gathering.Bytes is null || gathering.Stream != stream || gathering.Filled != offset || gathering.Total != total)
         {
+            Drop(ref gathering);
+            return false;
+        }
+
+        if (!MakeRoom(ref gathering, offset + part.Length))
+        {
+            var start = offset == 0 ? part : gathering.Bytes.AsSpan(0, offset);
+            RefusedStart = start[..Math.Min(start.Length, StartBytes)].ToArray();
             Drop(ref gathering);
             return false;
         }

@@ -36,9 +36,15 @@ internal sealed class ShardInbox(Shard shard, Outbox outbox)
         var body = envelope.Body.Span;
         switch (envelope.Kind)
         {
+            case MessageKind.Replica when envelope.IsCut:
+                shard.LoseChanges(replica);
+                return true;
             case MessageKind.Replica when PeerMessageWire.TryRead(body, out var message, out _):
                 if (message is PeerMessage.Copies copies) outbox.Joins.Begin(from, copies, replica);
                 shard.Receive(from, replica, message, body.Length);
+                return true;
+            case MessageKind.Coordination when envelope.IsCut:
+                if (CoordinationWire.CallOfValueIn(body) is { } call) shard.LoseAnswer(call);
                 return true;
             case MessageKind.Coordination when CoordinationWire.TryRead(body, out var message, out _):
                 shard.Receive(from, replica, message, clockAhead, TraceOf(from, replica, message));

@@ -118,6 +118,12 @@ internal sealed class Shard
     public void Receive(NodeName from, ReplicaAddress replica, CallMessage message, TimeSpan clockAhead, IWriteTrace? trace) =>
         Receive(new Arrival(from, replica) { ClockAhead = clockAhead, Trace = trace }, message);
 
+    /// <summary>The answer to a call was dropped, because this node had no memory for its value.</summary>
+    public void LoseAnswer(ulong call) => Routes.Deliver(default, new AnswerDropped(call));
+
+    /// <summary>A message for a replica was dropped, because this node had no memory for it.</summary>
+    public void LoseChanges(ReplicaAddress replica) => Routes.Deliver(default, new ChangesDropped(replica));
+
     /// <summary>Carries out an order of the actors of anti-entropy.</summary>
     public void Follow(RepairOrder order) => Routes.Deliver(default, order);
 

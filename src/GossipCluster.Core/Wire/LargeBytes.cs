@@ -12,6 +12,9 @@ public static class LargeBytes
     // By default, the runtime counts objects as large from 85,000 bytes on. A pool rounds a length up to a power of two.
     private const int SmallBytesMax = 64 << 10;
 
+    // The shared pool keeps an array of each size for each thread, and further ones for each processor.
+    private const int SharedBytesMax = 256 << 10;
+
     // So much fits into the memory that a node keeps free. It is twice the largest single value.
     private const int AlwaysFitsBytes = 8 << 20;
 
@@ -39,6 +42,15 @@ public static class LargeBytes
 
     /// <summary>An array from a pool, with at least this length.</summary>
     public static byte[] Rent(ArrayPool<byte> pool, int length) => length <= SmallBytesMax ? pool.Rent(length) : Allocate(length, pool);
+
+    /// <summary>An array with at least this length, for <see cref="ReturnShared"/>. A large one is new, so that no pool keeps it.</summary>
+    public static byte[] RentShared(int length) => length <= SharedBytesMax ? Rent(ArrayPool<byte>.Shared, length) : New(length);
+
+    /// <summary>Ends the use of an array from <see cref="RentShared"/>.</summary>
+    public static void ReturnShared(byte[] bytes)
+    {
+        if (bytes.Length <= SharedBytesMax) ArrayPool<byte>.Shared.Return(bytes);
+    }
 
     /// <summary>A new array with these bytes.</summary>
     public static byte[] CopyOf(ReadOnlySpan<byte> bytes) => bytes.Length <= SmallBytesMax ? bytes.ToArray() : CopyOf(bytes, bytes.Length);

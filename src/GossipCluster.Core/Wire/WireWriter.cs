@@ -26,6 +26,9 @@ public sealed class WireWriter : IBufferWriter<byte>
     /// <summary>The number of bytes written since the last <see cref="Clear"/>.</summary>
     public int Length => _length;
 
+    /// <summary>The size of the buffer.</summary>
+    internal int Capacity => _buffer.Length;
+
     /// <summary>The number of bytes that a value takes as a varint, 1 to 10.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int VarintSize(ulong value) => (BitOperations.Log2(value | 1) / 7) + 1;

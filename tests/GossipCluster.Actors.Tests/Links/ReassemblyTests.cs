@@ -31,6 +31,19 @@ public sealed class ReassemblyTests
         Assert.Equal(200 << 10, body.Length);
     }
 
+    [Fact]
+    public void A_message_without_room_leaves_its_first_bytes_once()
+    {
+        var reassembly = new Reassembly(MessageBytesMax, new ReassemblyRoom(100 << 10));
+
+        reassembly.Take(Fragment(1 << 20, 0, 60 << 10), out _, out _);
+        Assert.True(reassembly.RefusedStart.IsEmpty);
+        reassembly.Take(Fragment(1 << 20, 60 << 10, 60 << 10), out _, out _);
+        Assert.Equal(32, reassembly.RefusedStart.Length);
+        reassembly.Take(Fragment(1 << 20, 120 << 10, 60 << 10), out _, out _);
+        Assert.True(reassembly.RefusedStart.IsEmpty);
+    }
+
     private static byte[] Fragment(int total, int offset, int length)
     {
         var writer = new WireWriter();

@@ -21,4 +21,15 @@ public sealed class LargeBytesTests
         Assert.Equal([7, .. bytes], LargeBytes.Join([7], bytes));
         Assert.InRange(LargeBytes.Rent(ArrayPool<byte>.Create(), length).Length, length, 2 * length);
     }
+
+    [Fact]
+    public void No_pool_keeps_a_large_array()
+    {
+        var first = LargeBytes.RentShared(4 << 20);
+
+        LargeBytes.ReturnShared(first);
+
+        Assert.NotSame(first, LargeBytes.RentShared(4 << 20));
+        Assert.NotSame(first, ArrayPool<byte>.Shared.Rent(4 << 20));
+    }
 }

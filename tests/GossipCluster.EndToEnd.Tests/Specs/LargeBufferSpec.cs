@@ -29,10 +29,14 @@ public sealed class LargeBufferSpec : LimitedMemorySpec
         {
             await SetSmallAsync(client, first: 0);
             Assert.Equal("+OK", await client.RunAsync(Invariant($"SET large {round}{Large}")));
+            if (round % 8 == 7) AssertReadOrRefused(await small.RunAsync("GET large"));
         }
 
         await AssertNeverOutOfMemoryAsync(cluster);
     }
+
+    private static void AssertReadOrRefused(string reply) =>
+        Assert.True(reply.Length > Large.Length || reply.Contains("memory", StringComparison.Ordinal), reply);
 
     private static async Task SetSmallAsync(RedisClient client, int first)
     {

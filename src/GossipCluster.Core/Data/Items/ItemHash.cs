@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using System.Text;
@@ -22,11 +21,11 @@ namespace GossipCluster.Core.Data.Items;
 /// </remarks>
 public static class ItemHash
 {
-    // Enough for most items, such as an element of a set under a short key. Larger items use a rented array, so that no call allocates.
+    // Enough for most items, such as an element of a set under a short key. Larger items use a rented array.
     private const int StackBytesMax = 512;
     private const int FixedBytes = (4 * sizeof(int)) + sizeof(ulong) + sizeof(long);
 
-    /// <summary>Computes the hash of an item without allocating.</summary>
+    /// <summary>Computes the hash of an item. Only a very large one allocates.</summary>
     /// <param name="key">The flat bytes of the key.</param>
     /// <param name="path">The path of the item within the key, such as the element of a set or the nested names of a map. May be empty.</param>
     /// <param name="node">The node in the dot's replica id.</param>
@@ -39,7 +38,7 @@ public static class ItemHash
     {
         var length = checked(FixedBytes + key.Length + path.Length + node.Text.Length + payload.Length);
         byte[]? rented = null;
-        var bytes = length <= StackBytesMax ? stackalloc byte[StackBytesMax] : rented = LargeBytes.Rent(ArrayPool<byte>.Shared, length);
+        var bytes = length <= StackBytesMax ? stackalloc byte[StackBytesMax] : rented = LargeBytes.RentShared(length);
         bytes = bytes[..length];
 
         var rest = Put(Put(bytes, key), path);
@@ -50,7 +49,7 @@ public static class ItemHash
         Put(rest[(sizeof(ulong) + sizeof(long))..], payload);
         var hash = XxHash128.HashToUInt128(bytes);
 
-        if (rented is not null) ArrayPool<byte>.Shared.Return(rented);
+        if (rented is not null) LargeBytes.ReturnShared(rented);
         return hash;
     }
 

@@ -35,7 +35,7 @@ internal sealed class ItemTreeEditor
         var top = Level(0);
         Edit(tree.Root ?? Array.Empty<byte>(), edits, null, null, 0, top);
         while (top.Count > 1) Group(top);
-        if (_leaf.Length > ScratchBytesMax) _leaf = new WireWriter(ItemTree.LeafBytesMax * 2);
+        if (_leaf.Capacity > ScratchBytesMax) _leaf = new WireWriter(ItemTree.LeafBytesMax * 2);
 
         var root = top.Count == 0 ? null : top[0].Item;
         while (root is ItemTree.Branch { Children.Length: 1 } single) root = single.Children[0];

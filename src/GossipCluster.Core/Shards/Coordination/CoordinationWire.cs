@@ -161,6 +161,17 @@ public static class CoordinationWire
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CallMessage message) => Message.Write(writer, message);
 
+    /// <summary>Takes the first bytes of a message. Returns its call if it is an answer with a value, and otherwise null.</summary>
+    public static ulong? CallOfValueIn(ReadOnlySpan<byte> start)
+    {
+        // StateRead, RelayedReplies, CondensedRead and TypedReplies.
+        if (start is not [1, 7 or 20 or 28 or 39, .. var fields]) return null;
+
+        var reader = new WireReader(fields);
+        var call = reader.ReadVarint();
+        return reader.Failed ? null : call;
+    }
+
     /// <summary>Reads exactly one message. The bytes need not be trusted: the method never throws.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, [NotNullWhen(true)] out CallMessage? message, out WireError error) =>
         Message.TryRead(bytes, out message, out error);

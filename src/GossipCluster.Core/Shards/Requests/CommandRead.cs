@@ -64,6 +64,15 @@ internal sealed class CommandRead : KeyRequest
         Run();
     }
 
+    /// <summary>Ends a read of this node's client without its result.</summary>
+    public void GiveUp(WriteReply refusal)
+    {
+        if (Origin is not null) return;
+
+        End(refusal);
+        Reply(refusal);
+    }
+
     protected override void Extended(TimeSpan by) => _coordinator.Extend(by);
 
     protected override void Coordinate()

@@ -17,12 +17,16 @@ internal sealed class ContextPulls(ShardContext shard, PrimaryRoom room) : Admis
 
     public override bool IsBusy => _pulls.Count > 0;
 
-    public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, synced) => _pulls.RemoveAll(pull =>
+    public override void AddRoutes(Routes routes)
     {
-        if (pull.Request.Hosted.Address != at.Replica || synced.Request <= pull.RequestsBefore) return false;
-        pull.Round.Receive(synced.Peer, DotSet.Empty);
-        return TryEnd(pull);
-    }));
+        routes.On<ReplicaEffect.Synced>((at, synced) => _pulls.RemoveAll(pull =>
+        {
+            if (pull.Request.Hosted.Address != at.Replica || synced.Request <= pull.RequestsBefore) return false;
+            pull.Round.Receive(synced.Peer, DotSet.Empty);
+            return TryEnd(pull);
+        }));
+        routes.On<ChangesDropped>((_, dropped) => ForwardReads(dropped.Replica));
+    }
 
     /// <summary>Requests the changes of a client's context from every member, and those of a barrier from the primaries.</summary>
     public override OperationError? Refused(KeyRequest request, OperationError error)
@@ -61,6 +65,17 @@ internal sealed class ContextPulls(ShardContext shard, PrimaryRoom room) : Admis
         var forwards = request.Prerequisite.IsOfBarrier && LeavesToAnother(request);
         request.Resume(isSeen || (shard.Rules.AcceptsUnseen && !forwards) ? null : RefusalReason.NotSynced);
         return true;
+    }
+
+    private void ForwardReads(ReplicaAddress replica)
+    {
+        var reads = _pulls.FindAll(pull =>
+            pull.Request is CommandRead { Prerequisite.IsOfBarrier: true } read && read.Hosted.Address == replica && LeavesToAnother(read));
+        foreach (var pull in reads)
+        {
+            _pulls.Remove(pull);
+            pull.Request.Resume(RefusalReason.NotSynced);
+        }
     }
 
     /// <summary>A full node also refuses forwarded commands. But the last primary that is asked runs removes, which free memory.</summary>

@@ -46,6 +46,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         routes.On<CoordinationMessage.RoomRefusal>((_, answer) => running[answer.Call]?.Refuse(OperationError.NeedsRoom(answer.Bytes)));
         routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(RoomAsText.Read(answer.Error)));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) => running[refusal.Call]?.RefusedBy(at.From, refusal.Reason));
+        routes.On<AnswerDropped>((_, dropped) => (running[dropped.Call] as CommandRead)?.GiveUp(NoMemory));
         routes.On<ReplicaEffect.Committed>((_, committed) => running[committed.Op]?.Committed(committed));
         routes.On<ReplicaEffect.Refused>((_, refused) => RefusedHere(refused));
         routes.On<ReplicaEffect.Acknowledged>((_, answer) => Acknowledged(answer));

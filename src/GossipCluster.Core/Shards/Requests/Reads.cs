@@ -62,6 +62,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         routes.On<CoordinationMessage.StateRead>((at, answer) => Received(at.From, answer));
         routes.On<CoordinationMessage.CondensedRead>((at, answer) => Received(at.From, answer));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) => NotTaken(at.From, refusal));
+        routes.On<AnswerDropped>((_, dropped) => Refuse(dropped.Call));
         routes.On<OwnReadInput>((_, own) => Feed(own.Read, own.Input));
     }
 
@@ -252,6 +253,11 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             read.Timer?.Enter(TimeUse.Peers);
             if (!read.Machine.IsAnswered) AnswerOwn(read, node, scanned, isBehind);
         }
+    }
+
+    private void Refuse(ulong call)
+    {
+        if (_running.TryGetValue(call, out var read)) Refuse(read);
     }
 
     private void Refuse(RunningRead read)

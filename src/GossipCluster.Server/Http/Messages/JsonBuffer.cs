@@ -18,7 +18,7 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
     private static readonly SearchValues<byte> Allowed =
         SearchValues.Create([.. Enumerable.Range(' ', 0x100 - ' ').Where(c => c is not ('"' or '\\')).Select(c => (byte)c)]);
 
-    private byte[] _bytes = LargeBytes.Rent(ArrayPool<byte>.Shared, Math.Max(capacity, 512));
+    private byte[] _bytes = LargeBytes.RentShared(Math.Max(capacity, 512));
 
     /// <summary>Takes the bytes but the last one whenever the buffer is full, so that it does not grow.</summary>
     public Action<ReadOnlyMemory<byte>>? Drain { get; set; }
@@ -31,7 +31,7 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
 
     public void Dispose()
     {
-        ArrayPool<byte>.Shared.Return(_bytes);
+        LargeBytes.ReturnShared(_bytes);
         _bytes = [];
         Length = 0;
     }
@@ -162,9 +162,9 @@ internal sealed class JsonBuffer(int capacity = 0) : IDisposable
         if (_bytes.Length - Length < count)
         {
             var length = (int)Math.Min(Array.MaxLength, Math.Max((long)Length + count, 2L * _bytes.Length));
-            var larger = LargeBytes.Rent(ArrayPool<byte>.Shared, length);
+            var larger = LargeBytes.RentShared(length);
             _bytes.AsSpan(0, Length).CopyTo(larger);
-            ArrayPool<byte>.Shared.Return(_bytes);
+            LargeBytes.ReturnShared(_bytes);
             _bytes = larger;
         }
 

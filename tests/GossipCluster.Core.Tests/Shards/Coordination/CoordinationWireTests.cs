@@ -98,6 +98,20 @@ public sealed class CoordinationWireTests
     ];
 
     [Fact]
+    public void The_first_bytes_of_an_answer_with_a_value_name_its_call()
+    {
+        foreach (var message in Messages)
+        {
+            var writer = new WireWriter();
+            CoordinationWire.Write(writer, message);
+            var hasValue = message is CoordinationMessage.StateRead or CoordinationMessage.CondensedRead
+                or CoordinationMessage.RelayedReplies or CoordinationMessage.TypedReplies;
+
+            Assert.Equal(hasValue ? message.Call : null, CoordinationWire.CallOfValueIn(writer.Written[..Math.Min(12, writer.Length)]));
+        }
+    }
+
+    [Fact]
     public void Every_message_survives_a_round_trip()
     {
         foreach (var message in Messages)
