@@ -40,6 +40,7 @@ public sealed class LargeKeySpec : LimitedMemorySpec
         Assert.All(reads, pages => Assert.True(pages is null or PageCount));
         Assert.Contains("enough free memory", refused.Message, StringComparison.Ordinal);
         Assert.Equal(PageCount, await TryReadAsync(node));
+        Assert.Equal(WatchEventKind.Unreadable, (await FirstEventAsync(node)).Kind);
         await AssertNeverOutOfMemoryAsync(cluster);
     }
 
@@ -65,6 +66,9 @@ public sealed class LargeKeySpec : LimitedMemorySpec
     private static Task EditAsync(ClusterNode node, string path, string member, string text) =>
         node.Client.JsonAsync(HttpMethod.Post, path, $$$"""{"set":{"/{{{member}}}":"{{{text}}}"}}""", Cancel);
 
+    private static ValueTask<WatchEvent<Scans>> FirstEventAsync(ClusterNode node) =>
+        new DocumentType(node.Client, "documents").WatchAsync<Scans>("b", "large", new() { Snapshot = true }, Cancel).FirstAsync(Cancel);
+
     /// <summary>Returns the number of members; null if the node has no memory for the answer now.</summary>
     private static async Task<int?> TryReadAsync(ClusterNode node)
     {
@@ -77,4 +81,6 @@ public sealed class LargeKeySpec : LimitedMemorySpec
             return null;
         }
     }
+
+    public sealed record Scans(string? Title);
 }

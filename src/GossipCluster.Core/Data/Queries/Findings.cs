@@ -22,6 +22,9 @@ internal enum SearchOutcome
 
     /// <summary>The only row is too large for so many tests.</summary>
     TooManyTests,
+
+    /// <summary>The heap has no room for the value of a match. A node of 0.6 cannot read this outcome.</summary>
+    NoMemory,
 }
 
 /// <summary>A match. Its JSON is empty if the query wants only keys.</summary>
@@ -53,7 +56,7 @@ internal sealed record Findings(
         row => (row.Position, row.Key, row.Json, row.Bytes));
 
     public static readonly Form<Findings> Form = Fields(
-        Number(0, (int)SearchOutcome.TooManyTests, "the outcome of a search"), ListOf(Row, SearchTask.LimitMax),
+        Number(0, (int)SearchOutcome.NoMemory, "the outcome of a search"), ListOf(Row, SearchTask.LimitMax),
         Optional(IndexPosition.Form), Total.Form, Long, Long,
         (outcome, rows, reached, total, entries, reads) => new Findings((SearchOutcome)outcome, rows, reached, total, new(entries, reads)),
         found => ((int)found.Outcome, found.Rows, found.Reached, found.Total, found.Cost.Entries, found.Cost.Reads));

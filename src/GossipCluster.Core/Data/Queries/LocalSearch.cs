@@ -2,6 +2,7 @@ using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Queries;
 
@@ -172,6 +173,12 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
         var isLarge = tree.ByteCount > Math.Max(task.BytesMax, replica.Options.LargeKeyBytes);
         if (isLarge && Drafts is null) return match with { Bytes = tree.ByteCount };
+        if (!LargeBytes.HasRoomFor(tree.ByteCount, copies: 1))
+        {
+            _outcome = SearchOutcome.NoMemory;
+            return match;
+        }
+
         return new FoundRow(match.Position, match.Key, await type.ReadJson(tree, replica.Table, now, slicer));
     }
 

@@ -2,6 +2,7 @@ using System.Numerics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -120,8 +121,9 @@ public sealed class AuditView
     /// <summary>The state of a key, to repair other replicas with.</summary>
     internal Sliced<Record> StateOf(Key key, Slicer slicer) => KeyStates.ForReader(key, TreeOf(key), Clock, _state.Table, slicer);
 
-    /// <summary>True if no message can hold the state of a key. An audit then reports a difference, and cannot repair it.</summary>
-    internal bool IsHuge(Key key) => _state.Options.Limits.IsHuge(TreeOf(key));
+    /// <summary>True if a message or the heap cannot hold the state of a key. An audit then only reports a difference.</summary>
+    internal bool IsHuge(Key key) =>
+        _state.Options.Limits.IsHuge(TreeOf(key)) || !LargeBytes.HasRoomFor(TreeOf(key).ByteCount, KeySnapshot.CopiesOfState);
 
     /// <summary>Keeps the items of a key that is about to change.</summary>
     internal void Keep(Key key, ItemTree tree)

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -77,6 +78,8 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         var home = durable.HomeOf(name);
         var hasExpired = _expired.Contains(home);
         var items = durable.ForWholeRead(durable.TreeOf(home), now());
+        if (!HasRoomFor(items)) items = Placeholder.For(items, durable.Table, now());
+
         var tree = await CondensedKey.VisibleOf(items, durable.Table, now(), slicer);
         return hasExpired || ValueReader.Exists(tree, durable.Table, now: 0) ? tree : ItemTree.Empty;
     }
@@ -144,4 +147,8 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         if (name != key) _aliases.Add(key, name);
         foreach (var other in Aliases.CycleOf(key, durable.TreeOf)) _changed(other);
     }
+
+    /// <summary>The node may both encode and read the state. Any text could be the value of a register, so it has no placeholder.</summary>
+    private static bool HasRoomFor(ItemTree items) =>
+        LargeBytes.HasRoomFor(items.ByteCount, copies: 2 * KeySnapshot.CopiesOfState) || items.Type == DataType.Register;
 }

@@ -22,10 +22,12 @@ public static class Placeholder
 
     /// <summary>The items for a reader of the whole value: those of the key, unless it is huge.</summary>
     /// <remarks>Of a huge key that has expired, the reader gets only the records that show this.</remarks>
-    internal static ItemTree OrItems(ItemTree tree, OperationLimits limits, ReplicaTable table, long now)
-    {
-        if (!limits.IsHuge(tree)) return tree;
+    internal static ItemTree OrItems(ItemTree tree, OperationLimits limits, ReplicaTable table, long now) =>
+        limits.IsHuge(tree) ? For(tree, table, now) : tree;
 
+    /// <summary>What a reader gets in place of these items.</summary>
+    internal static ItemTree For(ItemTree tree, ReplicaTable table, long now)
+    {
         var notes = KeyNotes.Of(tree, table, now);
         var editor = new KeyEditor().Start(ItemTree.Empty, Slicing.Slicer.Unlimited);
         if (ValueReader.Exists(tree, notes))

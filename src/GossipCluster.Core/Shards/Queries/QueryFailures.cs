@@ -37,6 +37,8 @@ internal static class QueryFailures
         { Outcome: SearchOutcome.NotANumber, Rows: [var row] } => NotANumber(row.Key, plan),
         { Outcome: SearchOutcome.TooManyTests, Rows: [var row] } =>
             new QueryReply.TooLarge($"The tested members of '{row.Key.Name}' are too large for {plan.Weight} tests. Send fewer tests."),
+        { Outcome: SearchOutcome.NoMemory } =>
+            new QueryReply.Incomplete("A node does not have enough free memory for so large a document. Try again, or ask only for keys."),
         _ => ReplicaLost,
     };
 

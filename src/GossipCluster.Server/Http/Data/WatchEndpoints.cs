@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Text;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Hosting;
+using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Feeds;
@@ -94,7 +95,7 @@ internal sealed class WatchEndpoints(
             case FeedReply.OlderNodes older:
                 return new Refusal(409, "older-nodes", older.Sentence);
             case FeedReply.Opened opened:
-                await using (opened.Watch) await SendAsync(http, opened.Watch, request);
+                await using (opened.Watch) await SendAsync(http, opened.Watch, request, place.Type);
                 return Results.Empty;
             case FeedReply.Unavailable unavailable:
                 return Refusal.Unavailable(unavailable.Sentence, unavailable.RetryAfter);
@@ -103,10 +104,10 @@ internal sealed class WatchEndpoints(
         }
     }
 
-    private async Task SendAsync(HttpContext http, IFeedWatch watch, FeedRequest request)
+    private async Task SendAsync(HttpContext http, IFeedWatch watch, FeedRequest request, BucketType type)
     {
         using var ends = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, process.ApplicationStopping);
-        var form = WatchForm.Of(gateway, request.N, namesBucket: request.Scope.IsType);
+        var form = WatchForm.Of(gateway, type, namesBucket: request.Scope.IsType);
         var hasId = request.From is not null;
         var body = http.Response.BodyWriter;
         var connection = http.Features.Get<IConnectionLifetimeFeature>();

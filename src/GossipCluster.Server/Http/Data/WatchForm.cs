@@ -1,6 +1,9 @@
 using System.Globalization;
 using System.Text;
 using GossipCluster.Actors.Feeds;
+using GossipCluster.Actors.Store;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 
@@ -38,20 +41,25 @@ internal static class WatchForm
 
     /// <summary>Returns a function that formats a change, with the same context as a read.</summary>
     /// <param name="gateway">Encodes contexts.</param>
-    /// <param name="n">The n_val of the bucket type.</param>
+    /// <param name="type">The bucket type.</param>
     /// <param name="namesBucket">True if the feed has several buckets.</param>
-    public static Func<FeedEvent, byte[]> Of(StoreGateway gateway, int n, bool namesBucket) => change =>
+    public static Func<FeedEvent, byte[]> Of(StoreGateway gateway, BucketType type, bool namesBucket) => change =>
     {
         using var json = new JsonBuffer();
         json.Raw(change.HasExpired ? "event: expired\ndata: {"u8 : change.Value is null ? "event: deleted\ndata: {"u8 : "event: change\ndata: {"u8).Name("key"u8).String(change.Key.Name);
         if (namesBucket) json.Name("bucket"u8).String(change.Key.Bucket);
-        if (change.Value is { } value)
+        if (Placeholder.Is(change.Value) && type.DataType != DataType.Map)
+        {
+            // The flag of the placeholder would look like a document, and a client would read it into its class.
+            json.Name("type"u8).String(TypeJson.Of(type.DataType).Utf8).Name("value"u8).String(Placeholder.FlagName);
+        }
+        else if (change.Value is { } value)
         {
             json.Name("type"u8).String(TypeJson.Of(value.Type).Utf8).Name("value"u8);
             TypeJson.WriteValue(json, value, allVersions: false);
         }
 
-        json.Name("context"u8).String(gateway.Encode(change.Key, n, change.Clock, change.Value)).Raw("}\n\n"u8);
+        json.Name("context"u8).String(gateway.Encode(change.Key, type.N, change.Clock, change.Value)).Raw("}\n\n"u8);
         return json.Written.ToArray();
     };
 }
