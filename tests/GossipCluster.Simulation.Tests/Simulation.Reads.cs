@@ -158,6 +158,11 @@ internal sealed partial class Simulation
 
         // New primaries count once a majority of the old ones sees the new ring. A minority may still answer by the old ring.
         if (upToDate <= n / 2 && read.RingVersion < ringOfWrite.Version) return "a minority with an older ring";
+
+        // A ring cannot wait for nodes that were removed, because they may be dead. Until they know it, they are a majority of their ring.
+        var removed = read.Primaries.Count(primary => !ringOfWrite.Contains(primary));
+        if (removed > n / 2 && read.RingVersion < ringOfWrite.Version) return "a majority that does not know of its removal";
+
         var ring = Rings.First(ring => ring.Version == read.RingVersion);
         var left = attempt.Primaries.Count(primary => !ring.Contains(primary));
         var lost = attempt.Primaries.Count(primary => ring.Contains(primary) && write.LostOn.Contains(primary));

@@ -21,6 +21,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void Busy_counters_stay_exact_while_they_are_reset_and_folded() => Seeds.Run(
         Seeds.AreLong ? 400 : 100, Promise.OfCounters, (seed, trace) => new Simulation(SimPlan.Of(seed).WithBusyCounters(), trace));
 
+    /// <summary>Two of three nodes are replaced by one. The two do not know that yet, and answer a read alone.</summary>
+    [Fact]
+    public void A_ring_shrinks_without_the_majority_of_its_nodes() =>
+        Assert.Null(Simulation.BrokenBy(SimPlan.Of(7310145).WithBusyCounters()));
+
     [Fact]
     public void Busy_counters_show_a_reset_that_ignores_folds() => Seeds.AssertAny(
         known: 121, seed => Simulation.BrokenBy(SimPlan.Of(seed, Mutant.ResetIgnoresFolds).WithBusyCounters()) is InvariantException);

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Documents;
 
-/// <summary>Hides what an attempt did inside texts, if the last attempt of its write matched other elements (docs/design.md#0108).</summary>
+/// <summary>Hides what an attempt did inside texts, if the last one of its write matched other elements (docs/design.md#0108).</summary>
 internal sealed class UndoneAttempts(ItemTree tree)
 {
     private readonly HashSet<UInt128>? _disputed = DisputedWrites.In(tree);

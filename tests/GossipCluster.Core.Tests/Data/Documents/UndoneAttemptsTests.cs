@@ -191,7 +191,8 @@ public sealed class UndoneAttemptsTests
 
     private void Create(Random random, bool hasChanges)
     {
-        var elements = Enumerable.Range(0, 3).Select(id => $"{{'id':{id},'open':true,'n':0,'tags':['x','y'],'parts':[{{'n':0}},{{'n':0}}]}}");
+        var elements = Enumerable.Range(0, 3)
+            .Select(id => $"{{'id':{id},'open':true,'n':0,'tags':['x','y'],'parts':[{{'n':0}},{{'n':0}}]}}");
         var isAppended = random.Next(2) == 0;
         var json = isAppended ? "{'l':[]}" : $"{{'l':[{string.Join(',', elements)}]}}";
         _copies.Write(_copies.A, random.Next(2) == 0 ? Put(json) : new EditDocument(Whole(json)), _copies.NewId());
