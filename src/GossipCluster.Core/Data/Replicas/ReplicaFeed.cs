@@ -148,7 +148,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         foreach (var other in Aliases.CycleOf(key, durable.TreeOf)) _changed(other);
     }
 
-    /// <summary>The node may both encode and read the state. Any text could be the value of a register, so it has no placeholder.</summary>
+    /// <summary>The node may both encode and read the state.</summary>
     private static bool HasRoomFor(ItemTree items) =>
-        LargeBytes.HasRoomFor(items.ByteCount, copies: 2 * KeySnapshot.CopiesOfState) || items.Type == DataType.Register;
+        LargeBytes.HasRoomFor(items.ByteCount, copies: 2 * KeySnapshot.CopiesOfState) || !Placeholder.CanStandFor(items.Type);
 }

@@ -18,6 +18,9 @@ public static class Placeholder
     /// <summary>True if a value is the placeholder.</summary>
     public static bool Is(DataValue? value) => value is DataValue.Map { Fields: [var only] } && only.Key.Equals(Flag);
 
+    /// <summary>False for a register. A client could not tell its value from the placeholder.</summary>
+    internal static bool CanStandFor(DataType type) => type != DataType.Register;
+
     internal static bool Is(ItemTree tree) => tree.Root is byte[] && tree.AnyAt(Path) && tree.Count() == 1;
 
     /// <summary>The items for a reader of the whole value: those of the key, unless it is huge.</summary>
