@@ -21,7 +21,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
 
     private readonly Queue<CommandPlan> _plans = [];
     private long _lent;
-    private IDisposable? _reserved;
+    private ReplyMemory.Reservation? _reserved;
 
     // The last decision was refused. Further ones do not wait for a majority, because plain commands would wait behind them.
     private bool _lacksMajority;
@@ -144,7 +144,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
         if (bytes > ReplyMemory.SmallBytes && patience > TimeSpan.Zero)
         {
             ReleaseWhenSent();
-            _reserved = await server.Memory.Replies.ReserveAsync(bytes, patience, output.Abort);
+            _reserved = await server.Memory.Replies.ReserveAheadAsync(bytes, patience, output.Abort);
             if (_reserved is null)
             {
                 RedisLimits.Count("memory");
@@ -159,6 +159,7 @@ internal sealed class Batch(RedisListener server, ReplyBuffer output)
 
     private void ReleaseWhenSent()
     {
+        _reserved?.BeginSending();
         if (_reserved is not null) output.ReleaseWhenSent(_reserved);
         _reserved = null;
     }

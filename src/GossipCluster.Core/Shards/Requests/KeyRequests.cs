@@ -21,6 +21,10 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
 
     private static readonly WriteReply NoMemory = new WriteReply.Unavailable(WriteReplies.NoMemoryForValue, WriteReplies.RetryAfter);
 
+    // The node does not repeat such a read by itself, because a peer would send the value in vain each time.
+    private static readonly WriteReply TooFullToRead =
+        new WriteReply.Unavailable(WriteReplies.NoMemoryForValue, WriteReplies.RetryAfter) { IsMemoryFull = true };
+
     /// <summary>How many results from other nodes could not be read.</summary>
     public long Malformed { get; private set; }
 
@@ -46,7 +50,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         routes.On<CoordinationMessage.RoomRefusal>((_, answer) => running[answer.Call]?.Refuse(OperationError.NeedsRoom(answer.Bytes)));
         routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(RoomAsText.Read(answer.Error)));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) => running[refusal.Call]?.RefusedBy(at.From, refusal.Reason));
-        routes.On<AnswerDropped>((_, dropped) => (running[dropped.Call] as CommandRead)?.GiveUp(NoMemory));
+        routes.On<AnswerDropped>((_, dropped) => (running[dropped.Call] as CommandRead)?.GiveUp(TooFullToRead));
         routes.On<ReplicaEffect.Committed>((_, committed) => running[committed.Op]?.Committed(committed));
         routes.On<ReplicaEffect.Refused>((_, refused) => RefusedHere(refused));
         routes.On<ReplicaEffect.Acknowledged>((_, answer) => Acknowledged(answer));

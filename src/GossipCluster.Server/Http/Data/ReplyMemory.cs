@@ -44,15 +44,21 @@ internal sealed class ReplyMemory(long bytesMax, TimeProvider clock) : IDisposab
     /// <param name="disconnect">Closes the connection, if the reply is still unread after 10 s and another one has to wait.</param>
     public async ValueTask<IDisposable?> ReserveAsync(long bytes, TimeSpan patience, Action disconnect)
     {
+        var reservation = await ReserveAheadAsync(bytes, patience, disconnect);
+        reservation?.BeginSending();
+        return reservation;
+    }
+
+    /// <summary>The same for a reply that the node has yet to get. The client's time starts when the reply is sent.</summary>
+    public async ValueTask<Reservation?> ReserveAheadAsync(long bytes, TimeSpan patience, Action disconnect)
+    {
         using var deadline = new CancellationTokenSource(patience);
         try
         {
             var permits = PermitsFor(Math.Min(bytes, bytesMax));
             if (_limiter.GetStatistics()?.CurrentAvailablePermits < permits) DisconnectSlow();
             if (await _limiter.AcquireAsync(permits, deadline.Token) is not { IsAcquired: true } lease) return null;
-            var reservation = new Reservation(this, lease, clock.GetTimestamp(), disconnect);
-            _reservations[reservation] = true;
-            return reservation;
+            return new Reservation(this, lease, clock, disconnect);
         }
         catch (OperationCanceledException)
         {
@@ -92,11 +98,17 @@ internal sealed class ReplyMemory(long bytesMax, TimeProvider clock) : IDisposab
 
     private static int PermitsFor(long bytes) => int.CreateSaturating((bytes / SmallBytes) + 1);
 
-    private sealed class Reservation(ReplyMemory memory, IDisposable lease, long since, Action disconnect) : IDisposable
+    internal sealed class Reservation(ReplyMemory memory, IDisposable lease, TimeProvider clock, Action disconnect) : IDisposable
     {
-        public long Since => since;
+        public long Since { get; private set; }
 
         public Action Disconnect => disconnect;
+
+        public void BeginSending()
+        {
+            Since = clock.GetTimestamp();
+            memory._reservations[this] = true;
+        }
 
         public void Dispose()
         {

@@ -34,5 +34,21 @@ public sealed class ReplyMemoryTests
         Assert.True(isDisconnected);
     }
 
+    [Fact]
+    public async Task The_time_until_the_node_has_the_reply_does_not_count_against_its_client()
+    {
+        var clock = new FakeTimeProvider();
+        using var memory = new ReplyMemory(1 << 20, clock);
+        using var reserved = await memory.ReserveAheadAsync(1 << 19, Timeout.InfiniteTimeSpan, () => { });
+
+        clock.Advance(TimeSpan.FromSeconds(30));
+        Assert.False(memory.DisconnectSlow());
+        reserved!.BeginSending();
+        Assert.False(memory.DisconnectSlow());
+        clock.Advance(TimeSpan.FromSeconds(10));
+
+        Assert.True(memory.DisconnectSlow());
+    }
+
     private static void Never() => Assert.Fail("A client that reads was disconnected.");
 }
