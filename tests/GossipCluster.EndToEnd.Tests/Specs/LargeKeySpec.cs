@@ -20,8 +20,7 @@ public sealed class LargeKeySpec : LimitedMemorySpec
         TakesLong();
         var cluster = await StartCompleteAsync(1, SmallHeaps());
         var node = cluster[0];
-        await node.Client.JsonAsync(HttpMethod.Post, Path, """{"put":{}}""", Cancel);
-        for (var page = 0; page < PageCount; page++) await EditAsync(node, Path, Invariant($"page{page}"), Page);
+        await WritePagesAsync(node, Path, PageCount);
         var folder = Directory.CreateTempSubdirectory("gossip-large-key-");
         try
         {
@@ -59,6 +58,58 @@ public sealed class LargeKeySpec : LimitedMemorySpec
         await cluster[2].WaitReadyAsync(BarrierTimeout, Cancel);
         await Eventually.EqualAsync(0, _ => ExitCodeAsync(cluster[2], "entropy"), Patience, Cancel);
         await AssertNeverOutOfMemoryAsync(cluster);
+    }
+
+    [Fact(DisplayName = "An audit reports a damaged document that the heap cannot hold in a message, and does not copy it")]
+    public async Task A_large_document_is_audited()
+    {
+        TakesLong();
+        var environment = HeapOf(HeapMiB);
+        environment["GOSSIPCLUSTER_TESTING"] = "1";
+        environment["GOSSIPCLUSTER__TESTING__DAMAGE__ENABLED"] = "on";
+        var cluster = await StartCompleteAsync(2, SmallHeaps() with { EnvironmentOf = _ => environment });
+        await WritePagesAsync(cluster[0], Path, PageCount);
+        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
+        const string damage = "/testing/damage?type=documents&bucket=b&key=large&kind=flip-payload";
+        await cluster[1].Client.JsonAsync(HttpMethod.Post, damage, cancel: Cancel);
+
+        await Eventually.EqualAsync(1, _ => AuditedDifferencesAsync(cluster[0]), Patience, Cancel);
+
+        Assert.Contains("documents/b/large", await cluster[0].LogAsync(Cancel), StringComparison.Ordinal);
+        await AssertNeverOutOfMemoryAsync(cluster);
+    }
+
+    [Fact(DisplayName = "A query of an atomic bucket refuses a document for whose text the heap has no room, and still finds its key")]
+    public async Task A_large_document_is_queried()
+    {
+        TakesLong();
+        const string bucket = "/types/scans/buckets/b";
+        var cluster = await StartCompleteAsync(1, SmallHeaps() with { EnvironmentOf = _ => HeapOf(HeapMiB / 2) });
+        var client = cluster[0].Client;
+        const string type = """{"props":{"datatype":"document","atomic":true,"indexes":["$key"]}}""";
+        await client.JsonAsync(HttpMethod.Put, "/types/scans", type, Cancel);
+        await WritePagesAsync(cluster[0], $"{bucket}/datatypes/large", count: 116);
+
+        var keys = await client.JsonAsync(HttpMethod.Post, $"{bucket}/query", """{"order":"$key","values":false}""", Cancel);
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(
+            () => client.JsonAsync(HttpMethod.Post, $"{bucket}/query", """{"order":"$key"}""", Cancel));
+
+        Assert.Equal("large", Assert.Single(keys.GetProperty("results").EnumerateArray()).GetProperty("key").GetString());
+        Assert.Contains("enough free memory", refused.Message, StringComparison.Ordinal);
+        await AssertNeverOutOfMemoryAsync(cluster);
+    }
+
+    private static async Task WritePagesAsync(ClusterNode node, string path, int count)
+    {
+        await node.Client.JsonAsync(HttpMethod.Post, path, """{"put":{}}""", Cancel);
+        for (var page = 0; page < count; page++) await EditAsync(node, path, Invariant($"page{page}"), Page);
+    }
+
+    private static async Task<int> AuditedDifferencesAsync(ClusterNode node)
+    {
+        var audit = await node.Client.JsonAsync(HttpMethod.Post, "/cluster/audit?wait=20s", cancel: Cancel);
+        var partitions = audit.GetProperty("partitions").EnumerateArray();
+        return partitions.Sum(partition => partition.TryGetProperty("differences", out var count) ? count.GetInt32() : 0);
     }
 
     private static ClusterPlan SmallHeaps() => new() { EnvironmentOf = _ => HeapOf(HeapMiB), Redis = true, Extra = ["--partitions", "8"] };
