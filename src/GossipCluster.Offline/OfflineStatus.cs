@@ -12,7 +12,7 @@ public enum ResetCause
     /// <summary>A backup was restored into the bucket, so the device may have newer documents than the cluster.</summary>
     BucketRestored,
 
-    /// <summary>The file belongs to another user than the one who is signed in. The sync goes on when that user signs in again.</summary>
+    /// <summary>The copy belongs to another user than the one who is signed in. The sync goes on when that user signs in again.</summary>
     OtherUser,
 }
 

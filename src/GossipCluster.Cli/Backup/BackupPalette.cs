@@ -1,4 +1,5 @@
 using System.Text.Json;
+using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Commands.Data;
@@ -17,7 +18,8 @@ internal static class BackupPalette
     private static readonly CommandArgument Put = new(
         "--put",
         "Write the values back: adds missing keys, elements and fields, and sets registers and flags. Later additions stay. "
-            + "Exit code 3: a counter, limit, list, bitmap or stream has changed since and keeps its value, or all keys have expired.",
+            + "Exit code 3: a counter, limit, list, bitmap, stream or document has changed since and keeps its value, "
+            + "or all keys have expired.",
         ArgumentKind.Flag);
 
     private static readonly CommandArgument Replace = new(
@@ -123,7 +125,8 @@ internal static class BackupPalette
 
         if (hasKeys) return put is null ? ExitCode.Done : Conclude(run, put);
         var advice = RedisDatabases.WhyWrong(scope.Type, scope.Bucket);
-        throw new CommandException($"The backup {chain[0].Id} has no such key. {advice}", ExitCode.NotFound);
+        var place = Excerpt.Quote($"{scope.Type}/{scope.Bucket}");
+        throw new CommandException($"The backup {chain[0].Id} has no such key in {place}. {advice}".TrimEnd(), ExitCode.NotFound);
     }
 
     /// <summary>Among many keys, some have usually expired, as they should. That is a failure only if there are no others.</summary>
@@ -133,7 +136,7 @@ internal static class BackupPalette
         if (put.Incomplete > 0)
         {
             run.Output.Progress($"{KeyProgress.KeysAre(put.Incomplete)} not as in the backup, because {Put.Name} changes no counter, "
-                + "limit, list, bitmap or stream that exists, nor the kind of a Redis value. "
+                + "limit, list, bitmap, stream or document that exists, nor the kind of a Redis value. "
                 + $"To replace the whole keys, add {Replace.Name}.");
         }
 

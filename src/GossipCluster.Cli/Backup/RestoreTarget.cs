@@ -18,6 +18,9 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     // Begins the claim of a restore that the CLI of 0.4 has run beside older nodes.
     private const string Exclusive = "exclusive ";
 
+    // The bucket type with the records of subscriptions, and the bucket with their leases.
+    private const string Subscriptions = "gossipcluster-subscriptions";
+
     // The restored properties of the type may ask for more nodes than this cluster has.
     private static readonly ReadOptions Reads = new() { R = Quorum.All, PR = Quorum.TryParse("0")!.Value };
     private static readonly WriteOptions Writes = new() { W = Quorum.All, PW = Quorum.TryParse("0")!.Value };
@@ -91,6 +94,9 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     private static UInt128 HashOf(DataKey key) =>
         XxHash128.HashToUInt128(JsonSerializer.SerializeToUtf8Bytes<string?[]>([key.BucketType, key.Bucket, key.Key]));
 
+    /// <summary>An application with an embedded node writes these as soon as it runs. The restore replaces them.</summary>
+    private static bool IsOfSubscriptions(string type, string bucket) => (type, bucket) is (Subscriptions, _) or ("registers", Subscriptions);
+
     private static CommandException HoldsData(string example) => new($"This cluster holds data already ({example}), so nothing was "
         + "restored. Restore into a new cluster, or write single keys back: gossip backup restore-keys DIR TYPE BUCKET KEY");
 
@@ -107,7 +113,11 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
     {
         foreach (var type in (await node.GetAsync("/types", cancel)).GetProperty("types").EnumerateArray())
         {
-            await foreach (var bucket in node.BucketsAsync(type.TextOf("name"), cancel)) yield return (type.TextOf("name"), bucket);
+            var name = type.TextOf("name");
+            await foreach (var bucket in node.BucketsAsync(name, cancel))
+            {
+                if (!IsOfSubscriptions(name, bucket)) yield return (name, bucket);
+            }
         }
     }
 

@@ -54,6 +54,9 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
 
     public bool HasRedisKeys { get; private set; }
 
+    /// <summary>True for a table of documents, which does not say whether a cell is a number or a text.</summary>
+    public bool GuessesKinds { get; private set; }
+
     /// <summary>True if the file has keys of the type <c>redis</c> that are no Redis values.</summary>
     public bool HasRedisMaps { get; private set; }
 
@@ -132,6 +135,7 @@ internal sealed class ImportFile(TextSource source, Func<FileKey, CancellationTo
         }
 
         Notes = reader?.Notes ?? [];
+        GuessesKinds = reader is CsvDocumentReader;
         _unit = reader?.Unit ?? _unit;
     }
 

@@ -30,7 +30,7 @@ internal sealed class UniqueImport(GossipClusterClient node, RetryTimes times, T
             .ToLookup(one => one.Type, one => new UniqueValues(one.Index), StringComparer.Ordinal);
         if (unique.Count == 0) return;
 
-        var plan = new UniquePlan(unique, file.Unit);
+        var plan = new UniquePlan(unique, file.Unit) { Guesses = file.GuessesKinds ? new GuessedKinds() : null };
         await foreach (var key in keys.WithCancellation(cancel)) plan.AddImported(key.Key, key.Line);
 
         foreach (var (type, bucket) in plan.Buckets.Where(place => file.NewTypes.All(created => created.Name != place.Type)))

@@ -18,6 +18,9 @@ internal sealed class UniquePlan(ILookup<string, UniqueValues> indexes, string u
     private readonly List<(long Line, string Cause)> _problems = [];
     private readonly List<(Guid Key, Guid Holder)> _waits = [];
 
+    /// <summary>Null if the file says which values are numbers.</summary>
+    public GuessedKinds? Guesses { get; init; }
+
     public HashSet<(string Type, string Bucket)> Buckets { get; } = [];
 
     public IReadOnlyList<(long Line, string Cause)> Problems => _problems;
@@ -32,6 +35,7 @@ internal sealed class UniquePlan(ILookup<string, UniqueValues> indexes, string u
         if (!indexes.Contains(key.Type)) return;
 
         Buckets.Add((key.Type, key.Bucket));
+        Guesses?.Observe(key.Value);
         var name = NameOf(key);
         _lineOfKey[name] = line;
         foreach (var index in indexes[key.Type])
@@ -53,17 +57,27 @@ internal sealed class UniquePlan(ILookup<string, UniqueValues> indexes, string u
         var name = NameOf(key);
         foreach (var index in indexes[key.Type])
         {
-            foreach (var taker in OwnersOf(ValuesOf(key, index) ?? [], besides: name))
+            var cause = $"The index {index.Index} refuses it, because the stored {Excerpt.Quote(key.Key)} has the same value.";
+            var takers = OwnersOf(ValuesOf(key, index) ?? [], besides: name).ToList();
+            if (_lineOfKey.ContainsKey(name))
             {
-                var cause = $"The index {index.Index} refuses it, because the stored {Excerpt.Quote(key.Key)} has the same value.";
-                if (_lineOfKey.ContainsKey(name)) _waits.Add((taker, name));
-                else Note(_lineOfKey[taker], cause);
+                _waits.AddRange(takers.Select(taker => (taker, name)));
+                continue;
             }
+
+            foreach (var taker in takers) Note(_lineOfKey[taker], cause);
+            if (Guesses?.AsRow(key.Value) is not { } row) continue;
+
+            var hiddenTakers = OwnersOf(ValuesOf(key, index, row) ?? [], besides: name).Except(takers);
+            foreach (var taker in hiddenTakers) Note(_lineOfKey[taker], $"{cause} {Guesses.Explain(key.Value)}");
         }
     }
 
     private static Guid[]? ValuesOf(FileKey key, UniqueValues index) =>
-        index.Of(key.Key, JsonMarshal.GetRawUtf8Value(key.Value).ToArray())?.Select(value => HashOf(key, index.Index, value)).ToArray();
+        ValuesOf(key, index, JsonMarshal.GetRawUtf8Value(key.Value).ToArray());
+
+    private static Guid[]? ValuesOf(FileKey key, UniqueValues index, byte[] json) =>
+        index.Of(key.Key, json)?.Select(value => HashOf(key, index.Index, value)).ToArray();
 
     private static Guid HashOf(FileKey key, string name, byte[] value)
     {

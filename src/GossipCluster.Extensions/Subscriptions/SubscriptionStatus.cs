@@ -63,6 +63,8 @@ internal sealed partial class SubscriptionStatus : IHealthCheck
         if (int.IsPow2(attempts)) SayHandlerFailed(_log, _name, id, attempts, error);
     }
 
+    public void HandlerCancelled(DocumentId id) => SayHandlerCancelled(_log, _name, id);
+
     public void ReadFailed(DocumentId id, GossipClusterException error) => SayReadFailed(_log, _name, id, error);
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -96,6 +98,9 @@ internal sealed partial class SubscriptionStatus : IHealthCheck
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "The subscription {Name} cannot read {Document}, and tries again")]
     private static partial void SayReadFailed(ILogger log, string name, DocumentId document, Exception error);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The subscription {Name} cancelled its call for {Document}. It will be repeated")]
+    private static partial void SayHandlerCancelled(ILogger log, string name, DocumentId document);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The subscription {Name} failed for {Document} in attempt {Attempt}, and tries again")]
     private static partial void SayHandlerFailed(ILogger log, string name, DocumentId document, int attempt, Exception error);

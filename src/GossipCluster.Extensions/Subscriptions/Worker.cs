@@ -142,6 +142,11 @@ internal sealed class Worker<T>(
                 var attempts = backlog.Postpone(reading.Notice, hasFailed: true);
                 status.HandlerFailed(reading.Notice.Id, attempts, failed);
             }
+            catch (Exception)
+            {
+                status.HandlerCancelled(reading.Notice.Id);
+                throw;
+            }
         }
     }
 

@@ -9,7 +9,7 @@ namespace GossipCluster.Offline.Sync;
 internal sealed class SyncExchange(
     string bucket, GuardedCopy copy, SyncEndpoint endpoint, TimeProvider clock, Action<Received, CancellationToken> report)
 {
-    private const string OtherUser = "This file belongs to another user. Sign in as that user, or use another file.";
+    private const string OtherUser = "The copy of this bucket belongs to another user. Sign in as that user, or use another file.";
 
     private readonly UploadPace _pace = new();
     private readonly long _opened = clock.GetTimestamp();

@@ -60,6 +60,19 @@ public sealed class UniqueImportTests(FileTransferTests.OneNode shared) : IClass
     }
 
     [Theory]
+    [InlineData("texts", "ann", "18", "It is a text there, but a number in the file. Add --text 'login'.")]
+    [InlineData("numbers", "18", "ann", "It is a number there, but the column 'login' is imported as text.")]
+    public async Task A_guessed_kind_does_not_hide_a_duplicate(string bucket, string besideStored, string besideNew, string advice)
+    {
+        await DeclareAsync();
+        await ImportAsync(bucket, [("a", "17"), ("b", besideStored)]);
+
+        var refused = await Assert.ThrowsAsync<CommandException>(() => ImportAsync(bucket, [("c", "17"), ("d", besideNew)]));
+
+        Assert.Contains($"because the stored 'a' has the same value. {advice}", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("chain", 1_200, 1, int.MaxValue)]
     [InlineData("cycle", 1_200, 1, 1_200)]
     [InlineData("beyond-a-transaction", 5, 1 << 20, 5)]

@@ -50,6 +50,7 @@ public sealed class StoppingTests : ApplicationTest
 
         await first.StopAsync();
 
+        await first.Log.WaitForAsync("cancelled its call");
         await using var second = await Subscriber.StartAsync<Note>(Node.Client, mirror.HandleAsync);
         await mirror.WaitForAsync("b/k=1");
 

@@ -61,6 +61,49 @@ public sealed class SubscriptionSpec : ClusterTest
         Assert.Equal(["deleted=", "waiting=1"], await CatchUpAsync(node));
     }
 
+    [Fact]
+    public async Task A_worker_that_runs_in_an_empty_cluster_waits_for_a_restore_and_goes_on_from_its_progress()
+    {
+        TakesLong();
+        var node = (await StartCompleteAsync(1, new ClusterPlan { Extra = ["--partitions", "4"] }))[0];
+        var backups = $"{node.DataFolder}-backups";
+        await node.Client.Documents.PutAsync("b", "handled", new Note("1"), cancel: Cancel);
+        await using (var old = await Subscriber.StartAsync<Note>(node.Client, _ => Task.CompletedTask)) await old.WaitIdleAsync();
+        await node.Client.Documents.PutAsync("b", "waiting", new Note("1"), cancel: Cancel);
+        await GossipAsync(node, "backup", "create", backups);
+        await node.StopAsync();
+        await node.RestartAsync(emptyDisk: true);
+        await node.WaitReadyAsync(Patience, Cancel);
+        var mirror = new Mirror();
+        await using var subscriber = await Subscriber.StartAsync<Note>(node.Client, mirror.HandleAsync);
+        await subscriber.WaitIdleAsync();
+
+        await GossipAsync(node, "backup", "restore", backups);
+
+        await mirror.WaitForAsync("b/waiting=1");
+        await subscriber.WaitIdleAsync();
+        Assert.Equal("waiting", Assert.Single(mirror.Calls).Key);
+    }
+
+    [Fact]
+    public async Task No_handler_is_called_during_a_restore()
+    {
+        TakesLong();
+        var client = (await StartCompleteAsync(1, new ClusterPlan { Extra = ["--partitions", "4"] }))[0].Client;
+        await client.JsonAsync(HttpMethod.Put, "/cluster/restore", """{"backup":"first"}""", Cancel);
+        await client.Documents.PutAsync("b", "k", new Note("1"), cancel: Cancel);
+        var mirror = new Mirror();
+        await using var subscriber = await Subscriber.StartAsync<Note>(client, mirror.HandleAsync);
+
+        await Eventually.EqualAsync(true, _ => WaitsAsync(), Patience, Cancel);
+        Assert.Empty(mirror.Calls);
+
+        await client.JsonAsync(HttpMethod.Post, "/cluster/restore/complete", cancel: Cancel);
+        await mirror.WaitForAsync("b/k=1");
+
+        async Task<bool> WaitsAsync() => (await subscriber.HealthAsync()).Contains("is being restored", StringComparison.Ordinal);
+    }
+
     /// <summary>Returns the calls of the handler.</summary>
     private static async Task<List<string>> CatchUpAsync(ClusterNode node)
     {

@@ -14,6 +14,7 @@ internal static class ColumnNotes
             List("Columns with numbers", numbers),
             List("Columns with a decimal comma", numbers.Where(column => column.Numbers.Mark == ',')),
             List("Columns in which a number such as 12.0 becomes 12", numbers.Where(column => column.Numbers.AreIntegersWithZero)),
+            List("Columns with numbers such as 1.2E+11, which a spreadsheet may have rounded", numbers.Where(MayBeRounded)),
             List("Columns with booleans", columns.Where(column => column.IsBoolean)),
             List("Columns whose dates stay text", columns.Where(column => column.HasLocalDates)) is { } dates
                 ? $"{dates} To query or read them as times, write them as 2016-03-01 17:02."
@@ -26,6 +27,9 @@ internal static class ColumnNotes
         ];
         return notes.OfType<string>();
     }
+
+    /// <summary>In other columns, such a number is an error.</summary>
+    private static bool MayBeRounded(CsvColumn column) => column.Numbers is { MayBeRounded: true, AllowLargeExponents: true };
 
     private static IEnumerable<IGrouping<string, CsvColumn>> ByWord(CsvColumn[] columns, Func<CsvColumn, IEnumerable<string>> wordsOf) =>
         columns.SelectMany(wordsOf, (column, word) => (column, word))

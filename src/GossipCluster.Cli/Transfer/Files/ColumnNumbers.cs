@@ -32,6 +32,9 @@ internal sealed partial class ColumnNumbers(char? givenMark)
     /// <summary>pandas writes the integers of a column with gaps as 12.0, which could not be incremented.</summary>
     public bool AreIntegersWithZero => _hasZeroFraction && !HaveFractions;
 
+    /// <summary>True if one has the form in which a spreadsheet shortens a long id.</summary>
+    public bool MayBeRounded { get; private set; }
+
     /// <summary>True if 1.2E+11 is a number here. Among integers, it is a long id that a spreadsheet has shortened.</summary>
     public bool AllowLargeExponents => givenMark is not null || HaveFractions;
 
@@ -55,6 +58,7 @@ internal sealed partial class ColumnNumbers(char? givenMark)
         _hasCommaFraction |= HasFraction(withComma);
         _hasZeroFraction |= number.EndsWith(".0", StringComparison.Ordinal);
         ArePlain &= !cell.AsSpan().Trim().TrimStart('-').ContainsAnyExceptInRange('0', '9');
+        MayBeRounded |= cell.Contains('E') && CsvText.IsDamaged(cell);
         if (_fitsVersion) ObserveVersion(cell);
         return true;
     }

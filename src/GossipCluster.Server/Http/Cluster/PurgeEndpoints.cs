@@ -51,7 +51,8 @@ internal static class PurgeEndpoints
         PurgeWait.Rewrites => "the rewriting of documents with edited arrays or objects",
         PurgeWait.RetryWindow => "the end of the time in which clients may repeat recent writes "
             + "(the longest retry_window of all bucket types, 5 minutes by default)",
-        PurgeWait.KeptReplies => "the expiry of replies that atomic buckets keep for retries (up to an hour by default)",
+        PurgeWait.KeptReplies =>
+            "the expiry of replies that atomic buckets keep for retries (two retry windows, or up to an hour for Redis clients)",
         _ => throw new UnreachableException(wait.ToString()),
     };
 }

@@ -1,5 +1,6 @@
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Loop;
+using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Atomic;
@@ -17,7 +18,7 @@ using GossipCluster.Node.Security;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Changes or reads several keys of an atomic bucket at one moment.</summary>
-internal sealed class AtomicEndpoints(StoreGateway gateway)
+internal sealed class AtomicEndpoints(StoreGateway gateway, ICluster cluster)
 {
     public const string BatchRoute = $"{Bucket}/batch";
 
@@ -28,6 +29,10 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
           {"key":"stock","op":{"update":{"apples_counter":{"increment":-1}}},"if_match":"*"},
           {"key":"order-17","op":{"update":{"item_register":"apples"}},"if_none_match":"*"}]}
         """;
+
+    // A subscription writes a record before each call of its handler. So it cannot see half of a restore, or change its records.
+    private static readonly Refusal Restoring =
+        Refusal.Unavailable("A backup is being restored into this cluster. Subscriptions go on when that has ended.");
 
     public void Map(IEndpointRouteBuilder data)
     {
@@ -63,6 +68,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway)
         var access = batch.OnlyReads ? Access.Read : Access.Write;
         if (AccessRequirement.MissingOf((Caller)http.User, access, type.Name, path.Bucket) is { } missing)
             return AccessRequirement.Refuse(missing);
+        if (!batch.OnlyReads && type.Name == BucketType.OfSubscriptions && cluster.History.IsRestoring) return Restoring;
         if (!batch.OnlyReads && gateway.Bodies.RefuseGrowth(batch, bucket) is { } noMemory) return noMemory;
 
         _ = WriteQuorum.TryResolve(type.N, QuorumParameters.None, QuorumProperties.Standard, [], out var majority);
