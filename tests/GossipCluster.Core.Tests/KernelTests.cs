@@ -14,7 +14,7 @@ public sealed class KernelTests
     [
         "Slicing", "Wire", "Causality",
         "Cluster.Placement", "Cluster.Metadata", "Cluster.Membership", "Cluster.Dissemination", "Cluster.Detection",
-        "Data.Items", "Paxos", "Data.Types", "Data.Replicas", "Data.Indexes", "Data.Queries",
+        "Data.Items", "Paxos", "Data.Types", "Data.Replicas", "Data.Indexes", "Data.Queries", "Data.Transactions",
         "Shards.Rounds", "Shards.Replication", "Shards.Coordination", "Shards.Feeds", "Shards.Invariants", "Shards.Audit",
         "Shards.Hosting", "Shards.Regions", "Shards.AntiEntropy", "Shards.Voters", "Shards.Requests", "Shards.Consensus",
         "Shards.Watching", "Shards.Upkeep",
@@ -23,7 +23,7 @@ public sealed class KernelTests
     // A new folder in Data needs no entry. It has the place of "Data".
     private static readonly string[] Features =
     [
-        "Data.Documents", "Data.Redis", "Data.Atomic", "Data.Devices", "Data",
+        "Data.Documents", "Data.Devices", "Data.Redis", "Data",
         "Shards.Queries", "Shards.Limits", "Shards.Atomic", "Shards.Purging", "Shards.Profiling", "Shards.Operations", "Shards",
     ];
 
@@ -41,12 +41,20 @@ public sealed class KernelTests
     public void The_kernel_names_no_documents_devices_or_Redis() => AssertNone(LinesWith("Document|Device|Redis", Kernel));
 
     [Fact]
+    public void Documents_and_devices_name_no_Redis() => AssertNone(LinesWith("Redis", ["Data.Documents", "Data.Devices"]));
+
+    [Fact]
+    public void Redis_names_no_documents_or_devices() => AssertNone(LinesWith("Document|Device", ["Data.Redis"]));
+
+    [Fact]
     public void Replicas_requests_and_consensus_name_no_data_type_and_none_of_its_operations()
     {
         Type[] ofAllTypes = [typeof(Operation.Delete), typeof(Operation.Touch), typeof(Operation.Replace), typeof(Operation.Conditional)];
         var operations = typeof(Operation).GetNestedTypes(BindingFlags.Public | BindingFlags.NonPublic).Except(ofAllTypes);
         var names = string.Join('|', operations.Select(type => type.Name));
-        var folders = Kernel.SkipWhile(folder => folder != "Data.Replicas").Append("Paxos");
+
+        // Transactions keep their receipts in maps and flags.
+        var folders = Kernel.SkipWhile(folder => folder != "Data.Replicas").Except(["Data.Transactions"]).Append("Paxos");
 
         AssertNone(LinesWith($@"\b(DataType\.|DataValue\.|Operation\.({names})\b)", folders));
     }

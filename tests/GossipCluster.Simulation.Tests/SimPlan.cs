@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Feeds;

@@ -1,5 +1,5 @@
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents.Atomic;
 
 namespace GossipCluster.Actors.Store;
 

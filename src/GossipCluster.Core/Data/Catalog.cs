@@ -1,8 +1,10 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 
@@ -27,6 +29,11 @@ internal static class Catalog
         new SortedSetType(),
         new DocumentType(),
     ];
+
+    /// <summary>The receipts of each protocol.</summary>
+    public static IEnumerable<Receipts> Receipts => [BatchRunner.Receipts, SessionReceipts.Replies];
+
+    public static Form<KeyNumbering> NumberingForm => Numbering.Form;
 
     /// <summary>The binary form for an <see cref="Operation.Code"/>; null for the operations of data types and of the kernel.</summary>
     public static ICase<Operation>? FormOf(byte code) => code switch

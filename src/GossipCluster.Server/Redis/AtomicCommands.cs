@@ -1,7 +1,7 @@
 using System.Collections.Frozen;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;

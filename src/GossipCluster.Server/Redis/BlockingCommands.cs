@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Node.Http.Data;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Node.Settings;
 using static GossipCluster.Core.Data.Redis.RedisReply;
 

@@ -117,7 +117,7 @@ internal static class ConnectionCommands
 
     private static RedisReply Select(RedisConnection client, Arguments args)
     {
-        client.Select(Core.Data.Atomic.DatabaseNumbers.Read(args, client.DatabaseCount));
+        client.Select(Core.Data.Redis.Atomic.DatabaseNumbers.Read(args, client.DatabaseCount));
         return Ok;
     }
 

@@ -1,7 +1,8 @@
 using System.Collections.Frozen;
 using System.Text;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Redis.Tracking;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 

@@ -1,8 +1,8 @@
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;

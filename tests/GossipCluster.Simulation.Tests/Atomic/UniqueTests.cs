@@ -1,4 +1,5 @@
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;

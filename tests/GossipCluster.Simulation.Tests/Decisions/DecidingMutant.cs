@@ -1,6 +1,6 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Consensus;
 

@@ -1,6 +1,6 @@
 using System.Text;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using static GossipCluster.Simulation.Tests.Devices.OfflinePromises;
 

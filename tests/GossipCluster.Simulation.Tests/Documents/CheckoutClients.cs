@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;

@@ -1,7 +1,7 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Queries;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;

@@ -1,7 +1,7 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 
@@ -32,7 +32,7 @@ internal sealed class AccessCheck(BucketDraft bucket, DeviceAccess access, Atomi
             var place = await PlaceOf(key);
             _before.Add(key, place);
             if (!place.IsWritable && Refuse(key, place, firstSteps.GetValueOrDefault(key.Name)) is { } refusal) return refusal;
-            if (bucket.Work > KeyCommand.ReplyBytesMax) return TooMuchToRead;
+            if (bucket.Work > BucketDraft.WorkBytesMax) return TooMuchToRead;
         }
 
         return null;

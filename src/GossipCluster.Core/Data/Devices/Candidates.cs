@@ -1,7 +1,7 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Queries;
+using GossipCluster.Core.Data.Transactions;
 
 namespace GossipCluster.Core.Data.Devices;
 

@@ -1,9 +1,9 @@
 using System.Collections.ObjectModel;
 using System.Text;
 using System.Text.Unicode;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 

@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 
 namespace GossipCluster.Core.Data.Devices;
 

@@ -1,7 +1,6 @@
-using System.Text;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -9,9 +8,11 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Devices;
 
 /// <summary>The hidden keys that a bucket has for its devices, while one request runs. None of them expires.</summary>
-/// <remarks>They are the <see cref="DeviceRecords"/>, and <c>devices</c>: a sorted set of all names, for listings and limits.</remarks>
+/// <remarks>They are the <see cref="DeviceRecords"/>, and the <see cref="DeviceNames"/>.</remarks>
 internal sealed class DeviceRoster(BucketDraft bucket)
 {
+    private readonly DeviceNames _names = new(bucket);
+
     /// <summary>The first failure to read or write a key. The request must then be taken back.</summary>
     public OperationError? Error { get; private set; }
 
@@ -23,9 +24,6 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     private IReadOnlyList<ulong> ForgottenIds => Read(ForgottenKey, DeviceRecords.IdsForm) ?? [];
 
-    /// <summary>The key that exists while the bucket of a key has devices.</summary>
-    public static Key NamesKeyOf(Key inBucket) => inBucket.HiddenSibling("devices"u8);
-
     /// <summary>The user whose mark is in a hidden key; null if it has no mark.</summary>
     public static string? UserOf(Key hidden) => DeviceRecords.DeviceIn(hidden.NameBytes, DeviceRecords.MarkPrefix)?.User;
 
@@ -33,9 +31,9 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     public DeviceMark? Find(DeviceName device) => Read(KeyOf(device), DeviceMark.Form);
 
-    public Sliced<int> Count() => NumberOf("ZCARD");
+    public Sliced<int> Count() => _names.Count();
 
-    public Sliced<int> CountOf(string user) => NumberOf("ZLEXCOUNT", $"[{user}\0", $"({user}\u0001");
+    public Sliced<int> CountOf(string user) => _names.CountOf(user);
 
     public async Sliced<DeviceMark> Register(DeviceName device, ulong id, ulong? era)
     {
@@ -55,7 +53,7 @@ internal sealed class DeviceRoster(BucketDraft bucket)
         var device = DeviceRecords.DeviceIn(record.Name.Span, DeviceRecords.MarkPrefix);
         if (device is null)
         {
-            await Run(DataType.Register, key, new Operation.Assign(record.Value));
+            await Run(key, new Operation.Assign(record.Value));
             return;
         }
 
@@ -79,11 +77,12 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     /// <summary>Returns false if the device is unknown. Only the id of its mark can stay.</summary>
     public async Sliced<bool> Forget(DeviceName device)
     {
-        var wasListed = await NumberOf("ZREM", MemberOf(device)) > 0;
+        var wasListed = _names.Contains(device);
+        if (wasListed) Check(await _names.Remove(device));
         await NoteForgotten(device);
         await Delete(KeyOf(device));
         await Delete(KeyOf(DeviceRecords.RepeatsPrefix, device));
-        if (await Count() == 0) await Delete(EpochKey);
+        if (_names.IsEmpty) await Delete(EpochKey);
         return wasListed;
     }
 
@@ -97,34 +96,24 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     public async Sliced<DevicePage> List(DeviceName? after, int count)
     {
-        var from = after is { } last ? $"({MemberOf(last)}" : "-";
-        var found = await OnNames("ZRANGEBYLEX", from, "+", "LIMIT", "0", FormattableString.Invariant($"{count + 1}"));
-        var members = (found as RedisReply.Aggregate)?.Items ?? [];
+        var names = _names.Take(after, count + 1);
         var devices = new List<DeviceSummary>();
-        foreach (var device in members.Take(count).Select(DeviceOf))
+        foreach (var device in names.Take(count))
         {
             if (Find(device) is { } mark) devices.Add(new(device, mark.FirstSync, mark.LastSync, mark.Revision, mark.RefusedCount));
             await bucket.Slicer.Visit(bucket.Drafts.BytesOf(KeyOf(device)));
         }
 
-        return new DevicePage(await Count(), devices, HasMore: members.Count > count);
-    }
-
-    private static string MemberOf(DeviceName device) => $"{device.User}\0{device.Device}";
-
-    private static DeviceName DeviceOf(RedisReply member)
-    {
-        var parts = Encoding.UTF8.GetString(RedisReply.WordOf(member).Span).Split('\0');
-        return new DeviceName(parts[0], parts[^1]);
+        return new DevicePage(await Count(), devices, HasMore: names.Count > count);
     }
 
     private Key KeyOf(ReadOnlySpan<byte> prefix, DeviceName device) =>
-        bucket.Key.HiddenSibling([.. prefix, .. Encoding.UTF8.GetBytes(MemberOf(device))]);
+        bucket.Key.HiddenSibling([.. prefix, .. DeviceNames.MemberOf(device)]);
 
     private async Sliced Add(DeviceName device, DeviceMark mark)
     {
         await Store(device, mark);
-        await OnNames("ZADD", "0", MemberOf(device));
+        if (!_names.Contains(device)) Check(await _names.Add(device));
     }
 
     /// <summary>A mark without an era has no origin, so it cannot come back. One that cannot be read is still forgotten.</summary>
@@ -149,30 +138,20 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     {
         var writer = new WireWriter();
         form.Write(writer, value);
-        await Run(DataType.Register, key, new Operation.Assign(writer.ToArray()));
+        await Run(key, new Operation.Assign(writer.ToArray()));
     }
 
     private async Sliced Delete(Key key)
     {
-        if (bucket.Drafts.HasValue(key)) await Run(DataType.Register, key, Operation.Delete.Instance);
+        if (bucket.Drafts.HasValue(key)) await Run(key, Operation.Delete.Instance);
     }
 
-    private async Sliced<int> NumberOf(params string[] command) => await OnNames(command) is RedisReply.Whole count ? (int)count.Value : 0;
+    private async Sliced Run(Key key, Operation operation) =>
+        Check(await bucket.Run(DataType.Register, key, operation, bucket.Context with { Id = null, TimeToLive = null }));
 
-    private Sliced<RedisReply?> OnNames(params string[] command)
+    private void Check(StageResult staged)
     {
-        ReadOnlyMemory<byte>[] words = [.. command.Select(Encoding.UTF8.GetBytes)];
-        var operation = new RunCommands([words], OnlyReads: false, R: 1, Seed: 0, IsAtomic: true);
-        return Run(DataType.Map, NamesKeyOf(bucket.Key), operation);
-    }
-
-    private async Sliced<RedisReply?> Run(DataType type, Key key, Operation operation)
-    {
-        var staged = await bucket.Run(type, key, operation, bucket.Context with { Id = null, TimeToLive = null });
-        var reply = staged.Replies?[0];
-        if ((staged.Error?.Sentence ?? (reply as RedisReply.Failure)?.Text) is { } cause)
-            Fail($"The bucket cannot store the mark of the device: {cause}");
-        return reply;
+        if (staged.Error is { } error) Fail($"The bucket cannot store the mark of the device: {error.Sentence}");
     }
 
     /// <summary>The fault is not in the request, so the device must get an error after which it tries again.</summary>

@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Wire.Forms;
 

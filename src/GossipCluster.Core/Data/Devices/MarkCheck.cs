@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Devices;

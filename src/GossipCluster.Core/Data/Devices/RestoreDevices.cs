@@ -1,6 +1,6 @@
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;

@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Devices;

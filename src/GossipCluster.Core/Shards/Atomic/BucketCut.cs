@@ -1,8 +1,9 @@
 using System.Globalization;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;

@@ -1,7 +1,9 @@
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Coordination;
@@ -27,11 +29,11 @@ internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room, IndexB
             Room = new DraftRoom(ForKey: !needsFull && !shard.Memory.IsFull, ForIndex: !shard.Memory.IsExhausted),
             RetryWindow = shard.View.RetryWindow,
             Reaches = shard.Reaches,
-            UniqueIndexes = UniqueIndexesFor(hosted, write),
+            Constraint = UniqueIndexesFor(hosted, write) is [_, ..] unique ? new UniqueConstraint(unique) : null,
             IndexOf = name => indexes.Find(hosted, new IndexDefinition(write.Key.Type, hosted.Address.N, name)),
         };
         var result = write.Operation is OnBucket operation ? await RunOnBucket(bucket, operation) : await RunOnKey(bucket, write);
-        if (write.Type == DataType.Map) await WaitingMoves.Serve(bucket);
+        if (write.Type == DataType.Map) await WaitingMoves.Serve(DatabaseDraft.Of(bucket));
         if (bucket.LacksIndex) await drafts.RollBack(start, slicer);
 
         // If only this node lacks memory or an index, the next one can propose the request.
@@ -48,12 +50,12 @@ internal sealed class BucketDrafter(ShardContext shard, PrimaryRoom room, IndexB
     private static async Sliced<DraftResult> RunOnKey(BucketDraft bucket, WriteCommand write)
     {
         var start = bucket.Drafts.Savepoint;
-        var unique = bucket.UniqueIndexes.Count > 0 ? await UniqueCheck.Begin(bucket, [write.Key]) : null;
+        var check = bucket.Constraint is { } constraint ? await constraint.Begin(bucket, [write.Key]) : null;
         var staged = await bucket.Run(write.Type, write.Key, write.Operation, bucket.Context);
-        if (unique is not null && staged.Delta is not null && await unique.End() is { } duplicate)
+        if (check is not null && staged.Delta is not null && await check.End() is { } refusal)
         {
             await bucket.RollBack(start);
-            staged = bucket.ResultSince(start, result: null, duplicate);
+            staged = bucket.ResultSince(start, result: null, refusal);
         }
 
         return await DraftResult.Of(bucket.Drafts, write, staged, bucket.Now, bucket.Slicer);

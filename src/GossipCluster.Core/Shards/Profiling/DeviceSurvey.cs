@@ -19,7 +19,7 @@ internal sealed class DeviceSurvey
         where CapacityUse.IsNear(user.Value.Count, CapacityUse.WatchedLimitMin)
         select UseOf(Capacity.UserDevices, user, DeviceLimits.UserDevicesMax) with { Part = user.Key.Name };
 
-    public static bool HasDevices(KeyTable keys, Key inBucket) => !keys[DeviceRoster.NamesKeyOf(inBucket)].IsEmpty;
+    public static bool HasDevices(KeyTable keys, Key inBucket) => !keys[DeviceNames.KeyOf(inBucket)].IsEmpty;
 
     public void AddKey(ReadOnlySpan<byte> bucketPrefix) => _documents.EntryOf(bucketPrefix).Add();
 

@@ -1,8 +1,9 @@
 using System.Text;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Shards.Profiling;

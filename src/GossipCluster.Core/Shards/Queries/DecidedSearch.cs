@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Shards.Coordination;

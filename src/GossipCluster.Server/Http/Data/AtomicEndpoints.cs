@@ -1,10 +1,9 @@
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Loop;
-using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;

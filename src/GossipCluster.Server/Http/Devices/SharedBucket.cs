@@ -1,6 +1,6 @@
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;

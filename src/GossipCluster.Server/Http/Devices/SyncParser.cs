@@ -2,8 +2,8 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using GossipCluster.Client.Devices;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 

@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Redis.Tracking;
 using GossipCluster.Core.Shards.Tracking;
 

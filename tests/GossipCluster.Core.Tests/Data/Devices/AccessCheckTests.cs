@@ -1,6 +1,7 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Documents;
+using GossipCluster.Core.Data.Documents.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;

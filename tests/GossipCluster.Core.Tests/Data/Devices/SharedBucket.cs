@@ -1,11 +1,11 @@
 using System.Text;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;

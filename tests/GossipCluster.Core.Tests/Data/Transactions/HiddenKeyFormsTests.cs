@@ -1,8 +1,10 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;

@@ -1,7 +1,9 @@
 using CsCheck;
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
 

@@ -1,11 +1,11 @@
 using CsCheck;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;

@@ -158,7 +158,7 @@ public sealed class CapacityTests
     private void Register(string user, int count)
     {
         var any = new Operation.Assign(new byte[1]);
-        if (count > 0) Write(DeviceRoster.NamesKeyOf(Order), any, DataType.Register);
+        if (count > 0) Write(DeviceNames.KeyOf(Order), any, DataType.Register);
         for (var i = 0; i < count; i++) Write(Order.HiddenSibling(Encoding.UTF8.GetBytes($"device:{user}\0{i}")), any, DataType.Register);
     }
 

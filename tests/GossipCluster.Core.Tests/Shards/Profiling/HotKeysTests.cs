@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Profiling;
 

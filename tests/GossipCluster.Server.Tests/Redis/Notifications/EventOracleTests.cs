@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.MultiNode.TestKit;
 using static GossipCluster.Node.Tests.Redis.CommandPatterns;
 

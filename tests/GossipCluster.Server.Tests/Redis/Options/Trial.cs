@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Redis;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Node.Tests.Redis.Options;

@@ -1,9 +1,9 @@
 using System.Text;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;

@@ -1,8 +1,8 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;

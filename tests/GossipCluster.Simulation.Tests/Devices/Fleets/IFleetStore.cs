@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;

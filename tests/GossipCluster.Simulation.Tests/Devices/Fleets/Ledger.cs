@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Atomic;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Offline.Protocol;
 using static GossipCluster.Simulation.Tests.Devices.Fleets.FleetPromises;
 

@@ -1,6 +1,6 @@
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Atomic;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
