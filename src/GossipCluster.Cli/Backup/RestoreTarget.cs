@@ -95,7 +95,8 @@ internal sealed class RestoreTarget(GossipClusterClient node, BackupManifest bac
         XxHash128.HashToUInt128(JsonSerializer.SerializeToUtf8Bytes<string?[]>([key.BucketType, key.Bucket, key.Key]));
 
     /// <summary>An application with an embedded node writes these as soon as it runs. The restore replaces them.</summary>
-    private static bool IsOfSubscriptions(string type, string bucket) => (type, bucket) is (Subscriptions, _) or ("registers", Subscriptions);
+    private static bool IsOfSubscriptions(string type, string bucket) =>
+        (type, bucket) is (Subscriptions, _) or ("registers", Subscriptions);
 
     private static CommandException HoldsData(string example) => new($"This cluster holds data already ({example}), so nothing was "
         + "restored. Restore into a new cluster, or write single keys back: gossip backup restore-keys DIR TYPE BUCKET KEY");
