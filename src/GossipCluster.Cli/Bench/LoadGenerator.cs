@@ -12,6 +12,9 @@ internal sealed class LoadGenerator(BenchSettings settings, Action<string> progr
 {
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(100);
 
+    // The first request also opens its connection, which a short --timeout does not allow for.
+    private static readonly TimeSpan ConnectTimeoutMin = TimeSpan.FromSeconds(10);
+
     private readonly Workload _workload = new(settings);
     private readonly HashSet<Uri> _failedNodes = [];
     private OperationStatistics _recent = new("recent");
@@ -90,13 +93,15 @@ internal sealed class LoadGenerator(BenchSettings settings, Action<string> progr
             AllowAutoRedirect = false,
             UseCookies = false,
             UseProxy = false,
-        }) { Timeout = settings.Timeout };
+        }) { Timeout = Timeout.InfiniteTimeSpan };
         if (AdminToken.FromEnvironment() is { } token) http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         for (var tried = 0; tried < settings.Nodes.Count; tried++, node++)
         {
             try
             {
-                using var response = await http.GetAsync(NodeAt(node), stop);
+                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+                deadline.CancelAfter(settings.Timeout > ConnectTimeoutMin ? settings.Timeout : ConnectTimeoutMin);
+                using var response = await http.GetAsync(NodeAt(node), deadline.Token);
                 return (http, node);
             }
             catch (Exception failed) when (IsFailure(failed) && !stop.IsCancellationRequested)
@@ -118,7 +123,9 @@ internal sealed class LoadGenerator(BenchSettings settings, Action<string> progr
             try
             {
                 using var request = _workload.Request(NodeAt(node), operations);
-                using var response = await http.SendAsync(request, stop);
+                using var deadline = CancellationTokenSource.CreateLinkedTokenSource(stop);
+                deadline.CancelAfter(settings.Timeout);
+                using var response = await http.SendAsync(request, deadline.Token);
                 Count(due, operations, await OutcomesAsync(response));
             }
             catch (Exception failed) when (IsFailure(failed))
@@ -159,8 +166,8 @@ internal sealed class LoadGenerator(BenchSettings settings, Action<string> progr
     {
         lock (_failedNodes)
         {
-            if (_failedNodes.Add(node))
-                progress($"No answer from {node.GetLeftPart(UriPartial.Authority)}: {Printable.Line(failed.GetBaseException().Message)}");
+            var cause = failed is OperationCanceledException ? "The request timed out." : failed.GetBaseException().Message;
+            if (_failedNodes.Add(node)) progress($"No answer from {node.GetLeftPart(UriPartial.Authority)}: {Printable.Line(cause)}");
         }
     }
 

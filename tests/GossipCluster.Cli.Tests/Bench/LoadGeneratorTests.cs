@@ -28,6 +28,16 @@ public sealed class LoadGeneratorTests
         Assert.Equal(100, run.Total.Failed + run.NotSent);
     }
 
+    [Fact]
+    public async Task A_short_timeout_does_not_apply_to_the_opening_of_a_connection()
+    {
+        var opening = TimeSpan.FromMilliseconds(300);
+
+        var run = await RunAsync(request => request == 0 ? opening : TimeSpan.Zero, "--duration", "100ms", "--timeout", "100ms");
+
+        Assert.NotEqual(TimeSpan.Zero, run.Measured);
+    }
+
     /// <summary>Runs against a server that answers one request at a time, each after its delay.</summary>
     private static async Task<LoadGenerator> RunAsync(Func<int, TimeSpan> delayOf, params string[] args)
     {

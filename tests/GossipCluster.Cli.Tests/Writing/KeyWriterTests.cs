@@ -89,7 +89,8 @@ public sealed class KeyWriterTests(FileTransferTests.OneNode shared) : IClassFix
         await ReplaceAsync(key, (_, forward) => forward());
 
         Assert.Equal(1, _requests);
-        await AssertHasAsync(key);
+        var read = await Node.Client.ReadJsonAsync(key.Name, new ReadOptions { Timeout = TimeSpan.FromMinutes(1) }, Cancel);
+        Assert.True(JsonElement.DeepEquals(key.Value, read.Value));
     }
 
     [Fact]
