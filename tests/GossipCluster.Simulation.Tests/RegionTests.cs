@@ -49,6 +49,11 @@ public sealed class RegionTests
         Seeds.Run(Seeds.AreLong ? 60 : 20, Promise.OfRedis, (seed, trace) => new RedisRun(seed, trace: trace, inRegions: true));
 
     [Slow]
+    [Fact]
+    public void A_command_goes_on_in_another_region_just_after_a_direct_read() =>
+        Assert.Null(Xunit.Record.Exception(new RedisRun(14677867, inRegions: true).Run));
+
+    [Slow]
     [Theory]
     [InlineData(444, 3)] // A read that goes on in another region lacks a delete of its own one.
     [InlineData(824, 7)] // The ring shrinks to one member that has not synced.

@@ -140,8 +140,8 @@ internal sealed class WriteAttempt : IWriteTrace
 
     public void Call(string name, NodeName node, ulong number)
     {
-        // A write that goes on in another region gets a new number.
-        _world.Attempts.TryAdd(number, this);
+        // A write that goes on in another region gets a new number. That can be one which was expected for a read that took none.
+        _world.Attempts[number] = this;
         _world.Count($"write: {name}");
     }
 

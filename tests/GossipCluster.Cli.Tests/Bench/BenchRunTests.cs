@@ -52,7 +52,7 @@ public sealed class BenchRunTests : ClusterTest
         TakesLong();
         var cluster = await StartCompleteAsync(nodes: 3, StandIns.Binary);
         using var bench = new GossipProcess(Arguments("--node", string.Join(',', cluster.Select(node => node.Url.Authority).Select(node => $"http://{node}")),
-            "--mix", "increment", "--warmup", "0s", "--duration", "4s", "--timeout", "1s", "--connections", "6"));
+            "--mix", "increment", "--warmup", "0s", "--duration", "12s", "--timeout", "1s", "--connections", "6"));
         var ended = bench.EndAsync(Cancel);
         foreach (var node in cluster)
         {
