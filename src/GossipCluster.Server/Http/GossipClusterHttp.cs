@@ -30,6 +30,7 @@ internal static class GossipClusterHttp
     public static void AddGossipClusterHttp(this IServiceCollection services, HttpOptions options)
     {
         if (options.Validate() is { Count: > 0 } errors) throw new ValidationException(string.Join(Environment.NewLine, errors));
+        ExceptionCounter.Guard();
         services.AddDataEndpoints(options);
         services.AddSingleton<CommandEndpoints>();
         services.TryAddSingleton(AccessTokens.None);
