@@ -49,38 +49,6 @@ public sealed class QueryTests : ClusterTest
     }
 
     [Fact]
-    public async Task Times_get_their_new_order_with_the_last_upgrade_and_earlier_cursors_keep_the_old_one()
-    {
-        TakesLong();
-        Dictionary<string, string> old = new()
-        {
-            ["GOSSIPCLUSTER_TESTING"] = "1",
-            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "time-spellings,searches",
-        };
-        var cluster = await StartCompleteAsync(2, new ClusterPlan { EnvironmentOf = name => name == "n2" ? old : [] });
-        await SendAsync(cluster[0], HttpMethod.Put, "/types/documents/props", """{"props":{"indexes":["/at"]}}""");
-        await SendAsync(cluster[0], HttpMethod.Put, $"{Orders}/documents/early", """{"at":"2027-03-01 12:00:00+09"}""");
-        await SendAsync(cluster[0], HttpMethod.Put, $"{Orders}/documents/late", """{"at":"2027-03-01 10:00:00+00"}""");
-        var first = await PageAsync(after: "");
-        Assert.Equal("late", KeyOf(first));
-
-        await cluster[1].StopAsync();
-        old.Clear();
-        await cluster[1].RestartAsync();
-        await cluster.WaitRingCompleteAsync(Patience, Cancel);
-
-        await Eventually.EqualAsync("early", async _ => KeyOf(await PageAsync(after: "")), Patience, Cancel);
-        var second = await PageAsync($"{first["next"]}");
-        Assert.Equal("early", KeyOf(second));
-        Assert.Null(second["next"]);
-
-        async Task<JsonNode> PageAsync(string after) =>
-            JsonNode.Parse((await cluster[0].GetAsync($"{Orders}/query?index=/at&limit=1&r=2&after={after}")).Body)!;
-
-        static string? KeyOf(JsonNode page) => (string?)page["results"]![0]!["key"];
-    }
-
-    [Fact]
     public async Task A_restore_brings_the_indexes_back()
     {
         TakesLong();

@@ -51,9 +51,6 @@ public abstract record FeedReply
     /// <summary>The watch has started.</summary>
     public sealed record Opened(IFeedWatch Watch) : FeedReply;
 
-    /// <summary>Some members of the cluster cannot send this feed.</summary>
-    public sealed record OlderNodes(string Sentence) : FeedReply;
-
     /// <summary>400: the position belongs to another feed.</summary>
     public sealed record BadPosition(string Sentence) : FeedReply;
 

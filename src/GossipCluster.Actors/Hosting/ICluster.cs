@@ -58,10 +58,6 @@ public sealed record ClusterState(NodeName Self, Ring Ring, ImmutableArray<int> 
         return new MemoryEstimator(Ring, Memory, reachable.Contains);
     }
 
-    /// <summary>True if every member of the ring has reported the capability.</summary>
-    public bool AllHave(Capability capability) =>
-        Nodes.All(node => node.Standing != RingStanding.Member || node.Facts?.Capabilities.Has(capability) == true);
-
     /// <summary>The node of that name; null if it was never in the ring.</summary>
     public NodeState? Find(NodeName name) => Nodes.FirstOrDefault(node => node.Member.Name == name);
 }

@@ -137,7 +137,7 @@ public static class LinkProtocol
     /// <param name="Holder">Where the process listens that is reachable under the name.</param>
     public sealed record SecondProcess(NodeName Node, string Address, string Holder) : INoSerializationVerificationNeeded;
 
-    /// <summary>From the links to the subscribers of metadata: a member from before 0.5 is running. Its frames are ignored.</summary>
+    /// <summary>From the links to the subscribers of metadata: a member from before 0.6 is running. Its frames are ignored.</summary>
     public sealed record OldMember(NodeName Node) : INoSerializationVerificationNeeded;
 
     /// <summary>From the links to all subscribers: a node became reachable or unreachable. A node counts as unreachable until frames arrive in both directions.</summary>

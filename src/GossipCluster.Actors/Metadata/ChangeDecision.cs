@@ -70,16 +70,16 @@ internal static class ChangeDecision
         if (command is not MetadataProtocol.PutType { Change: var change }) return [];
         var schema = Schema.Of(table);
         var type = change.ApplyTo(schema.Types.GetValueOrDefault(change.Type.Name));
-        return [.. IndexEntriesFor(table, schema, type, change).Select(index => table.Next(index.Name, self, index.ToValue()))];
+        return [.. schema.EntriesFor(type, change.ConfirmedIndex).Select(index => table.Next(index.Name, self, index.ToValue()))];
     }
 
     private static (MetadataEntry? Entry, MetadataError? Error) DecideType(MetadataTable table, MetadataProtocol.PutType put, NodeName self)
     {
         var schema = Schema.Of(table);
         var type = put.Change.ApplyTo(schema.Types.GetValueOrDefault(put.Change.Type.Name));
-        if ((schema.Refuse(type) ?? RefuseForOlderMembers(table, schema, type)) is { } refusal) return (null, refusal);
+        if (schema.Refuse(type) is { } refusal) return (null, refusal);
 
-        var indexes = IndexEntriesFor(table, schema, type, put.Change);
+        var indexes = schema.EntriesFor(type, put.Change.ConfirmedIndex).ToList();
         var newNames = indexes.Count(index => table.Find(index.Name) is null);
         if (newNames > 0 && table.Count + newNames >= MetadataTable.EntriesMax) return (null, new MetadataError.TooManyEntries());
 
@@ -87,31 +87,6 @@ internal static class ChangeDecision
         var value = SchemaValue.Of(type);
         var decision = Replace(table, put.EntryName, value, self);
         return decision is (null, null) && indexes.Count > 0 ? (table.Next(put.EntryName, self, value), null) : decision;
-    }
-
-    /// <summary>If an older node has joined later, the indexes that it cannot read can still be removed one by one.</summary>
-    private static MetadataError.Schema? RefuseForOlderMembers(MetadataTable table, Schema schema, BucketType type)
-    {
-        var before = schema.Types.GetValueOrDefault(type.Name)?.Properties.Indexes ?? IndexList.None;
-        var after = type.Properties.Indexes;
-        if (!after.NeedsSearches || !after.Names.Except(before.Names, StringComparer.Ordinal).Any()) return null;
-        if (MembersWithout(table, Capability.Searches) is not [_, ..] older) return null;
-
-        return new MetadataError.Schema(
-            $"Upgrade {string.Join(", ", older)} first. Until then, a type can have 8 indexes, each on one member or on {IndexList.Keys}.");
-    }
-
-    /// <summary>A node of 0.5 reads and changes only the list in the type. While one is a member, no index gets its first entry.</summary>
-    private static List<IndexEntry> IndexEntriesFor(MetadataTable table, Schema schema, BucketType type, TypeChange change)
-    {
-        var areRead = MembersWithout(table, Capability.IndexEntries).Count == 0;
-        return [.. schema.EntriesFor(type, change.ConfirmedIndex).Where(index => areRead || table.Find(index.Name) is not null)];
-    }
-
-    private static List<NodeName> MembersWithout(MetadataTable table, Capability capability)
-    {
-        var members = table.Ring(partitionCount: 1).Members.Select(member => member.Name);
-        return [.. members.Where(member => PeerFactsValue.In(table, member)?.Capabilities.Has(capability) != true)];
     }
 
     private static MetadataEntry EntryOf(MetadataProtocol.NoteLoad load, MetadataTable table, NodeName author)

@@ -4,7 +4,7 @@ using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Metadata;
 
-/// <summary>Tells the operator what to do if a node from before 0.5 is running (docs/design.md#0025).</summary>
+/// <summary>Tells the operator what to do if a node from before 0.6 is running (docs/design.md#0025).</summary>
 /// <remarks>The links ignore the frames of such a node.</remarks>
 internal sealed class OldNodes(MetadataParts parts, StartRunner start)
 {
@@ -60,6 +60,6 @@ internal sealed class OldNodes(MetadataParts parts, StartRunner start)
         if (_refusedAt.TryGetValue(node, out var last) && parts.Now < last + RepeatAfter) return;
         if (_refusedAt.Count >= NodesMax) _refusedAt.Clear();
         _refusedAt[node] = parts.Now;
-        parts.Log.Error("Refused the node {Node}, which has version 0.4 or older. {Advice}", node, MetadataError.TooOld.Advice);
+        parts.Log.Error("Refused the node {Node}, which has version 0.5 or older. {Advice}", node, MetadataError.TooOld.Advice);
     }
 }

@@ -127,7 +127,7 @@ public sealed class NodeStore : IStore
 
     /// <inheritdoc/>
     public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
-        query.For(_shards.Current.View) is { } known ? _queries.RunAsync(known, read, cancel) : Task.FromResult(QueryFailures.OlderNodes);
+        _queries.RunAsync(query, read, cancel);
 
     private Task<Findings?> SearchAsync(SearchOrder order, TimeSpan timeout) => _shards.Current is { TakesRequests: true } state
         ? _shards.AskAsync<Findings>(state, order.Address.Partition, (parts, reply) => parts.Searches.Begin(reply, order, timeout))

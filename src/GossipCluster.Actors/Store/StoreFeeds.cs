@@ -20,8 +20,6 @@ internal sealed class StoreFeeds(RunningShards shards, WatchOptions options) : I
         var state = shards.Current;
         if (!state.TakesRequests) return new FeedReply.Unavailable(state.Status.RecoveryProgress, RunningShards.RetryAfter);
         var ring = state.View!.Ring;
-        if (request.Scope.Needs is { } needed && state.View.HasMemberWithout(needed))
-            return new FeedReply.OlderNodes("To watch a whole bucket type, upgrade all nodes to version 0.6.");
         if (request.From is { } other && other.PartitionCount != ring.PartitionCount) request = request with { From = null, IsForeign = true };
         if (request.From is { } from && (from.ScopeHash != request.Scope.Hash || from.N != request.N))
             return new FeedReply.BadPosition("The position belongs to a feed of another bucket or key. Send it to the address that it came from, or watch without a position and with snapshot=true.");

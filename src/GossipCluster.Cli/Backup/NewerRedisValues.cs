@@ -2,7 +2,6 @@ using System.Net;
 using System.Text.Json;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
-using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -10,7 +9,7 @@ namespace GossipCluster.Cli.Backup;
 internal static class NewerRedisValues
 {
     private static readonly Form[] Forms =
-        [new("bits_map", Capability.Bitmaps, "a bitmap"), new("groups_set", Capability.ConsumerGroups, "consumer groups")];
+        [new("bits_map", "bitmaps", 41, "a bitmap"), new("groups_set", "consumer-groups", 40, "consumer groups")];
 
     /// <summary>Call it before the first write. It reads the keys only if the cluster may have such a node.</summary>
     /// <exception cref="CommandException">A member cannot read one of the keys.</exception>
@@ -56,14 +55,13 @@ internal static class NewerRedisValues
 
     private sealed record Member(string Name, string[]? Capabilities = null);
 
-    private sealed record Form(string Field, Capability Capability, string Description)
+    private sealed record Form(string Field, string Capability, int Number, string Description)
     {
         public bool IsIn(JsonElement value) => value.ValueKind == JsonValueKind.Object && value.TryGetProperty(Field, out _);
 
         public bool IsUnknownTo(Member member) => member.Capabilities is [_, ..] names && !names.Any(IsCapability);
 
         /// <summary>An older node lists the newer capabilities of others by their numbers.</summary>
-        private bool IsCapability(string name) =>
-            Capabilities.TryParse(name, out var named) ? named == Capability : name == $"#{(int)Capability}";
+        private bool IsCapability(string name) => name == Capability || name == $"#{Number}";
     }
 }

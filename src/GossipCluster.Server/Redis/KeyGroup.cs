@@ -50,7 +50,7 @@ internal struct KeyGroup(KeyCall first)
         var commands = new IReadOnlyList<ReadOnlyMemory<byte>>[_count];
         for (var (call, i) = (first, 0); call is not null; call = call.Next) commands[i++] = call.Words;
         var seed = (ulong)Random.Shared.NextInt64();
-        var isTracked = first.Tracking is { WantsFootprint: true };
+        var isTracked = first.Tracking is { Request: not null };
         if (!IsAtomic)
             return new RunCommands(commands, OnlyReads, r, seed, first.IsInTransaction) { Room = _room, WantsFootprint = isTracked };
 

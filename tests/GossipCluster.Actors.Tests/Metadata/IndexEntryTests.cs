@@ -31,30 +31,16 @@ public sealed class IndexEntryTests
         Assert.Equal(expected, IndexesOf(table.Entries.Reverse()));
     }
 
-    [Fact]
-    public void Beside_an_older_member_the_type_alone_has_the_indexes()
-    {
-        var table = Run(TableOf(Capabilities.All.Without(Capability.IndexEntries)), N1, "+a +b p +c -b");
-
-        Assert.Empty(table.Under(MetadataName.IndexPrefix));
-        Assert.Equal("ac", IndexesOf(table.Entries));
-    }
-
     [Theory]
-    [InlineData(7, "/a", true)]
-    [InlineData(8, "/a", false)]
-    [InlineData(31, "/a", false)]
-    [InlineData(0, "lower(/a)", false)]
-    [InlineData(0, """(/a,desc(/b)) where {"/c":1}""", false)]
-    public void Indexes_that_an_older_member_cannot_read_wait_for_its_upgrade(int others, string name, bool isReadable)
+    [InlineData(31, "/a")]
+    [InlineData(0, "lower(/a)")]
+    [InlineData(0, """(/a,desc(/b)) where {"/c":1}""")]
+    public void The_entry_of_a_type_has_all_its_indexes(int others, string name)
     {
         var command = new MetadataProtocol.PutType(new TypeChange(Documents) { AddedIndexes = [.. Numbered(others), name] });
 
-        var (early, refusal) = ChangeDecision.Decide(TableOf(Capabilities.All.Without(Capability.Searches)), command, N1);
         var (entry, _) = ChangeDecision.Decide(TableOf(Capabilities.All), command, N1);
 
-        Assert.Equal(isReadable, early is not null);
-        Assert.Equal(isReadable ? null : "Upgrade n2 first", refusal?.Sentence.Split('.')[0]);
         Assert.Equal(new IndexList(command.Change.AddedIndexes), Schema.Initial.With(entry!).Types[Documents.Name].Properties.Indexes);
     }
 

@@ -332,7 +332,7 @@ public sealed class NodeStartTests
 
         Join(start, Start);
         Assert.Equal(RingStanding.Unknown, _table.Durable.StandingOf(N1));
-        Assert.StartsWith("These members have version 0.4 or older: n2.", start.WaitingFor, StringComparison.Ordinal);
+        Assert.StartsWith("These members have version 0.5 or older: n2.", start.WaitingFor, StringComparison.Ordinal);
 
         Save(MetadataEntry.Of(MetadataName.Node(N2), 3, N2, PeerFactsValue.Of(facts with { Capabilities = Capabilities.All })));
         Join(start, Start);

@@ -107,18 +107,6 @@ public sealed class NodeStoreTests
         Assert.Equal([own], second.Position!.Clocks.Keys);
     }
 
-    [Fact]
-    public void A_whole_type_cannot_be_watched_while_a_member_could_not_read_that_request()
-    {
-        var (self, older) = (NodeName.Of("n1"), NodeName.Of("n2"));
-        var view = new ClusterView(self, Ring.Of([new RingMember(self), new RingMember(older)], partitionCount: 4, version: 1), []);
-        view = view with { Peers = view.Peers.Add(older, new PeerFacts(1, Address.AllSystems, string.Empty, "0.5.0")) };
-        var store = new NodeStore(new ClusterDirectory(self, view.Ring.PartitionCount));
-        store.Publish([Nobody.Instance], view, new NodeStatus(self.Text, true, true, string.Empty, []));
-
-        Assert.IsType<FeedReply.OlderNodes>(store.Feeds.Watch(new FeedRequest(FeedScope.OfType("counters"), 3)));
-    }
-
     [Slow]
     [Fact]
     public async Task A_snapshot_holds_all_keys_with_the_prefix_and_changes_follow()

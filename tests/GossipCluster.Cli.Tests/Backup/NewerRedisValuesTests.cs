@@ -12,23 +12,26 @@ public sealed class NewerRedisValuesTests : ClusterTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
+    private string[] _address = [];
+
     [Fact]
     public async Task A_cluster_with_an_older_node_takes_other_keys_but_no_bitmaps_or_groups()
     {
         TakesLong();
         using var scratch = new Scratch();
         var folder = scratch.PathOf("backups");
-        Dictionary<string, string> environment = new(StringComparer.Ordinal) { ["GOSSIPCLUSTER_TESTING"] = "1" };
-        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "8"], EnvironmentOf = _ => environment };
+        var plan = new ClusterPlan { Redis = true, Extra = ["--partitions", "8"] };
         var node = (await StartCompleteAsync(1, plan))[0];
         Assert.Equal("+OK; :0", await RedisAsync(node, "SET text a; SETBIT bits 9 1"));
         Assert.Equal("+OK; +OK", await RedisAsync(node, "SELECT 16; XGROUP CREATE jobs g 0 MKSTREAM"));
         await AssertDoneAsync(node, "create", folder);
 
-        environment["GOSSIPCLUSTER__TESTING__WITHOUT"] = "bitmaps,consumer-groups";
         await node.StopAsync();
         await node.RestartAsync(emptyDisk: true);
         await node.WaitReadyAsync(Patience, Cancel);
+        using var older = new HttpRelay(node, async (_, forward) =>
+            (await forward()).Replace("\"consumer-groups\",\"bitmaps\",", string.Empty, StringComparison.Ordinal));
+        _address = ["--node", older.Url.AbsoluteUri];
 
         await AssertRefusedAsync(node, ".*", "restore", folder);
         Assert.Equal(":0; +OK; :0", await RedisAsync(node, "EXISTS text bits; SELECT 16; EXISTS jobs"));
@@ -67,15 +70,15 @@ public sealed class NewerRedisValuesTests : ClusterTest
         return warnings;
     }
 
-    private static async Task AssertDoneAsync(ClusterNode node, params string[] arguments)
+    private async Task AssertDoneAsync(ClusterNode node, params string[] arguments)
     {
-        var ended = await GossipCli.RunAsync(node, ["backup", .. arguments], Patience, Cancel);
+        var ended = await GossipCli.RunAsync(node, ["backup", .. arguments, .. _address], Patience, Cancel);
         Assert.True(ended.ExitCode == ExitCode.Done, ended.Error);
     }
 
-    private static async Task AssertRefusedAsync(ClusterNode node, string cause, params string[] arguments)
+    private async Task AssertRefusedAsync(ClusterNode node, string cause, params string[] arguments)
     {
-        var ended = await GossipCli.RunAsync(node, ["backup", .. arguments], Patience, Cancel);
+        var ended = await GossipCli.RunAsync(node, ["backup", .. arguments, .. _address], Patience, Cancel);
         Assert.Equal(ExitCode.Failed, ended.ExitCode);
         Assert.Matches($"Nothing was written. {cause}, which these nodes cannot read: n1.", ended.Error);
     }

@@ -18,7 +18,6 @@ public sealed class RestoredDevicesTests : ClusterTest
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly Scratch _scratch = new();
-    private readonly Dictionary<string, string> _environment = new(StringComparer.Ordinal) { ["GOSSIPCLUSTER_TESTING"] = "1" };
 
     private string Folder => _scratch.PathOf("backups");
 
@@ -156,12 +155,13 @@ public sealed class RestoredDevicesTests : ClusterTest
     public async Task The_first_backup_after_an_upgrade_is_full_and_older_nodes_take_its_documents()
     {
         TakesLong();
-        const string Without = "GOSSIPCLUSTER__TESTING__WITHOUT";
-        _environment[Without] = "selections";
         var node = await StartAsync();
+        using var older = new HttpRelay(node, async (_, forward) => (await forward())
+            .Replace("\"family\":", "\"unknown\":", StringComparison.Ordinal)
+            .Replace("\"takes_devices\":true", "\"takes_devices\":false", StringComparison.Ordinal));
+        string[] throughOlder = ["--node", older.Url.AbsoluteUri];
         await RunAsync(node, "put", "shops", "north", "tea", "{}");
-        await RunAsync(node, Create);
-        _environment.Remove(Without);
+        await RunAsync(node, [.. Create, .. throughOlder]);
         await RestartAsync(node, emptyDisk: false);
         var till = await SellAsync(node, await RegisterAsync(node, "north", "till"));
         var identities = await IdentitiesAsync(node);
@@ -178,9 +178,9 @@ public sealed class RestoredDevicesTests : ClusterTest
         Assert.Contains("has no marks", (await RunAsync(node, [.. Restore, "--backup", backups[0].Id])).Error, StringComparison.Ordinal);
         Assert.Equal(MarkLost, await OutcomeAsync(node, till));
 
-        _environment[Without] = "selections";
         await RestartAsync(node, emptyDisk: true);
-        Assert.Equal("""{"keys":2,"expired":0,"devices":0}""", (await RunAsync(node, [.. Restore, "--output", "json"])).Output.Trim());
+        var restored = await RunAsync(node, [.. Restore, .. throughOlder, "--output", "json"]);
+        Assert.Equal("""{"keys":2,"expired":0,"devices":0}""", restored.Output.Trim());
     }
 
     [Fact]
@@ -269,7 +269,7 @@ public sealed class RestoredDevicesTests : ClusterTest
 
     private async Task<ClusterNode> StartAsync()
     {
-        var plan = new ClusterPlan { Extra = ["--partitions", "8"], EnvironmentOf = _ => _environment };
+        var plan = new ClusterPlan { Extra = ["--partitions", "8"] };
         var node = (await StartCompleteAsync(1, plan))[0];
         await node.Client.CreateAtomicTypeAsync("shops", "document", Cancel);
         return node;

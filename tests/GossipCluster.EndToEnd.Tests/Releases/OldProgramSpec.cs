@@ -119,7 +119,7 @@ public sealed class OldProgramSpec : ClusterTest
         members[0].Install(null);
         await members[0].RestartAsync();
         Assert.Equal(3, await members[0].ExitCodeAsync(Patience, Cancel));
-        await WaitForLogAsync(members[0], "These members have version 0.4 or older");
+        await WaitForLogAsync(members[0], "These members have version 0.5 or older");
 
         await members[1].StopAsync();
         await members[2].StopAsync();
@@ -130,7 +130,7 @@ public sealed class OldProgramSpec : ClusterTest
         foreach (var old in cluster.Skip(2).Reverse())
         {
             await old.RestartAsync();
-            await WaitForLogAsync(members[0], $"Refused the node {old.Name}, which has version 0.4 or older");
+            await WaitForLogAsync(members[0], $"Refused the node {old.Name}, which has version 0.5 or older");
             await old.StopAsync();
         }
 

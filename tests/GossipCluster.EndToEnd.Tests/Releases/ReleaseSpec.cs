@@ -19,8 +19,7 @@ public sealed class ReleaseSpec : ClusterTest
     /// <summary>Release 0.3, cab719bd, has the same formats and capabilities as this recording.</summary>
     private const string WithRegions = "2d8c811";
 
-    private const string Previous = "0.5";
-    private const string Latest = "0.6";
+    private const string Previous = "0.6";
 
     private const string DecidingRead = "/types/sets/buckets/b/datatypes/early?r=decide";
 
@@ -28,15 +27,15 @@ public sealed class ReleaseSpec : ClusterTest
 
     private PostgresDatabase? _database;
 
-    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, "0.4", Previous, Latest];
+    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, "0.4", "0.5", Previous];
 
-    public static TheoryData<string> ReleasesBeforePrevious => [First, "0.1", "3072a2a", WithRegions, "0.4"];
+    public static TheoryData<string> ReleasesBeforePrevious => [First, "0.1", "3072a2a", WithRegions, "0.4", "0.5"];
 
-    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, "0.4", Previous, Latest];
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, "0.4", "0.5", Previous];
 
     [Theory]
+    [InlineData("0.5")]
     [InlineData(Previous)]
-    [InlineData(Latest)]
     public void Its_messages_can_be_read(string release) => Assert.All(
         File.ReadLines(Recording.Of(release).PathOf("frames.txt")).Select(line => line.Split(' ')),
         row => Assert.Equal(row[0].Split(','), RecordedFrame.KindsIn(Convert.FromHexString(row[1]))));
@@ -160,7 +159,7 @@ public sealed class ReleaseSpec : ClusterTest
 
         Assert.Equal(3, await node.ExitCodeAsync(Patience, Cancel));
         var log = await node.LogAsync(Cancel);
-        Assert.Contains("members have version 0.4 or older: n2. This version runs only beside 0.5", log, StringComparison.Ordinal);
+        Assert.Contains("members have version 0.5 or older: n2. This version runs only beside 0.6", log, StringComparison.Ordinal);
 
         // The node closes connections on which it has accepted nothing. Returns false once it has closed its port.
         async Task<bool> SendHeartbeatAsync()

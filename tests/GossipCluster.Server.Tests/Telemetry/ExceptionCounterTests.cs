@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using GossipCluster.Node.Http;
+using GossipCluster.Node.Http.Server;
 using GossipCluster.Node.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -3,38 +3,12 @@ using System.Numerics;
 namespace GossipCluster.Core.Cluster.Metadata;
 
 /// <summary>Something that this version can read or do and the previous release cannot.</summary>
-/// <remarks>The numbers are on disk and on the wire: never change or reuse one.</remarks>
+/// <remarks>
+/// The numbers are on disk and on the wire: never change or reuse one. Each is the place of its name in <see cref="Capabilities"/>.
+/// A member goes when the previous release has it, together with the branches that ask for it.
+/// </remarks>
 public enum Capability : byte
 {
-    /// <summary>Indexes all usual spellings of a time by their moment.</summary>
-    TimeSpellings = 34,
-
-    /// <summary>Rewrites its files on request, so that they hold no deleted data.</summary>
-    Purging = 35,
-
-    /// <summary>Reads a metadata entry for each index, so that concurrent changes of indexes merge.</summary>
-    IndexEntries = 36,
-
-    /// <summary>Reads edits of elements and whole objects, decimal increments, and guards that do not decide.</summary>
-    Elements = 37,
-
-    /// <summary>Has indexes on several members, searches with conditions, unique values and numbers.</summary>
-    Searches = 38,
-
-    /// <summary>Stores the identities of documents, and serves selections and version 2 of the protocol for devices.</summary>
-    Selections = 39,
-
-    /// <summary>Keeps the consumer groups and the counts of a stream.</summary>
-    ConsumerGroups = 40,
-
-    /// <summary>Has the commands on bits, and reads strings that are stored in chunks.</summary>
-    Bitmaps = 41,
-
-    /// <summary>Reports what commands do to their keys, and has sharded channels.</summary>
-    KeyEvents = 42,
-
-    /// <summary>Sends feeds of names without values, and tells which keys a request has read and changed.</summary>
-    NameFeeds = 43,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -42,7 +16,7 @@ public enum Capability : byte
 public readonly record struct Capabilities(ulong Bits)
 {
     // The capabilities of the previous release. Every node that can run beside this one has them.
-    private const ulong OfPreviousRelease = (1UL << (int)Capability.TimeSpellings) - 1;
+    private const ulong OfPreviousRelease = (1UL << 44) - 1;
 
     private static readonly string[] Names =
     [

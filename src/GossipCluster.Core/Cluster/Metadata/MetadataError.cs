@@ -63,11 +63,11 @@ public abstract record MetadataError
     public sealed record TooOld(ImmutableArray<NodeName> Nodes) : MetadataError
     {
         /// <summary>What an operator must do.</summary>
-        public const string Advice = "This version runs only beside 0.5 or later. "
-            + "Either upgrade all nodes to 0.5 first, one at a time, or stop all nodes and then start them with this version.";
+        public const string Advice = "This version runs only beside 0.6 or later. "
+            + "Either upgrade all nodes to 0.6 first, one at a time, or stop all nodes and then start them with this version.";
 
         /// <inheritdoc/>
-        public override string Sentence => $"These members have version 0.4 or older: {string.Join(", ", Nodes)}. {Advice}";
+        public override string Sentence => $"These members have version 0.5 or older: {string.Join(", ", Nodes)}. {Advice}";
     }
 
     /// <summary>The region of a node does not fit the ring.</summary>

@@ -25,9 +25,6 @@ public sealed record RestoreDevices(ulong Era, IReadOnlyList<DeviceRecord> Recor
         Forms.Fixed64, Forms.ListOf(RecordForm, RecordsMax), (era, all) => new RestoreDevices(era, all), one => (one.Era, one.Records));
 
     /// <inheritdoc/>
-    public override Capability? Needs => Capability.Selections;
-
-    /// <inheritdoc/>
     public override bool AddsData => true;
 
     /// <inheritdoc/>

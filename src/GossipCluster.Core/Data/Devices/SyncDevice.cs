@@ -61,17 +61,11 @@ public sealed record SyncDevice : OnDevices
     /// <summary>A user with so many devices in the bucket cannot register another one.</summary>
     public int UserDevicesMax { get; init; } = DeviceLimits.UserDevicesMax;
 
-    /// <summary>True if the device counts on the newer rules of documents, even with an integer amount for a stored decimal.</summary>
-    /// <remarks>The node that takes the request checks that, so it does not travel.</remarks>
-    public bool IsExtended { get; init; }
-
     /// <inheritdoc/>
     public override string? Complaint => Device.Complaint ?? CheckNumbers() ?? CheckRanges() ?? CheckChanges();
 
     /// <inheritdoc/>
-    public override Capability? Needs => NeedsSelections
-        ? Capability.Selections
-        : Changes.SelectMany(change => change.Steps).Max(step => step.Needs) ?? (IsExtended ? Capability.Elements : null);
+    public override Capability? Needs => Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
 
     internal bool NeedsSelections => Version > 1 || !Access.IsWhole;
 

@@ -40,9 +40,6 @@ internal static class DocumentErrors
         OperationProblem.WrongKind,
         $"'{PointerOf(place)}' is not a number within 64 bits and {ExactNumber.PlacesMax} decimal places, so it cannot be incremented.");
 
-    public static OperationError NoInteger(ReadOnlySpan<byte> place) =>
-        Of(OperationProblem.WrongKind, $"'{PointerOf(place)}' is not an integer. It can be incremented once all nodes are upgraded.");
-
     public static OperationError NoArray(ReadOnlySpan<byte> place) => Of(
         OperationProblem.WrongKind, $"'{PointerOf(place)}' is not an array, so it cannot have elements. If it is null, set it.");
 

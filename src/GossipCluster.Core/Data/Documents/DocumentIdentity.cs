@@ -19,7 +19,7 @@ internal static class DocumentIdentity
         });
 
     /// <summary>Null if the items are no document at this time.</summary>
-    public static uint? Of(ItemTree tree, ReplicaTable table, long now) => In(tree, KeyNotes.Of(tree, table, now), out _);
+    public static uint? Of(ItemTree tree, ReplicaTable table, long now) => In(tree, KeyNotes.Of(tree, table, now));
 
     /// <summary>The identity for a new version of the document itself; null if that stores none.</summary>
     public static uint? ForVersion(OperationStager stager, EditDocument? edit, bool isDefault)
@@ -27,20 +27,14 @@ internal static class DocumentIdentity
         if (!stager.Context.IsAtomic) return null;
 
         var cursor = stager.Cursor;
-        var existing = In(cursor.Original, cursor.Notes, out var isStored);
-
-        // Another node may have learned earlier than this one that the upgrade is done.
-        var isInUse = isStored || (edit?.Identity ?? edit?.IdentityIfNew) is not null;
-        if (!isInUse && !stager.Context.AllNodesHave(Capability.Selections)) return null;
-
+        var existing = In(cursor.Original, cursor.Notes);
         var firstDot = new UInt128(cursor.SelfId.Generation, (ulong)cursor.Self.Next);
         return edit?.Identity ?? existing ?? edit?.IdentityIfNew ?? WithParity(DocumentItem.StampOf(firstDot), isDefault);
     }
 
     /// <summary>There are several versions only after decisions were lost. The greatest identity counts then.</summary>
-    private static uint? In(ItemTree tree, KeyNotes? notes, out bool isStored)
+    private static uint? In(ItemTree tree, KeyNotes? notes)
     {
-        isStored = false;
         if (tree.IsEmpty || tree.Type != DataType.Document) return null;
 
         uint? greatest = null;
@@ -49,7 +43,6 @@ internal static class DocumentIdentity
             if (item.Payload.IsEmpty || notes?.Has(item) == true) continue;
 
             var version = new DocumentItem(item.Payload);
-            isStored |= version.Identity is not null;
             greatest = Math.Max(greatest ?? 0, version.Identity ?? WithParity(version.Stamp, isOdd: version.Timestamp < 0));
         }
 

@@ -20,8 +20,7 @@ internal sealed class DocumentStaging(OperationStager stager, ElementMatches mat
     private TextStaging Texts => field ??= new TextStaging(stager, matches);
 
     /// <summary>A guard cannot see what the other side of a split does to elements, so the set must not rewrite them.</summary>
-    private bool SetsGuardedArray =>
-        _guards is { ExpectArrayHere: true } && !stager.Context.IsAtomic && stager.Context.AllNodesHave(Capability.Elements);
+    private bool SetsGuardedArray => _guards is { ExpectArrayHere: true } && !stager.Context.IsAtomic;
 
     public async Sliced<OperationError?> Stage(EditDocument edit)
     {

@@ -25,8 +25,9 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
     /// <summary>True if the edit must decide, inside a <see cref="Operation.Conditional"/>.</summary>
     public bool MustDecide => !IsLocal && (Expect.Count > 0 || HasBound);
 
-    /// <inheritdoc/>
-    public override Capability? Needs => Identity is not null ? Capability.Selections : HasNewerSteps ? Capability.Elements : null;
+    /// <summary>True if it has more than the basic steps. A device must declare that, so that the rules of its endpoint know.</summary>
+    public bool IsExtended =>
+        IsLocal || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector) || HasStep(Root, NeedsElements);
 
     /// <inheritdoc/>
     public override bool IsRepeatable => false;
@@ -47,9 +48,6 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
 
     /// <summary>After an unknown outcome, a client repeats the edit without its local guards.</summary>
     internal override Operation ForReceipt => IsLocal ? new EditDocument(Root) : this;
-
-    private bool HasNewerSteps =>
-        IsLocal || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector) || HasStep(Root, NeedsElements);
 
     private bool HasBound => HasStep(Root, step => step is DocumentStep.Increment { AtLeast: not null });
 

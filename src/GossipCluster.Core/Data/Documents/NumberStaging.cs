@@ -16,7 +16,6 @@ internal readonly struct NumberStaging(OperationStager stager)
         var isInteger = DocumentText.IntegerOf(text.Span) is not null;
         var sum = member.Node?.Increments?.AddedTo(text.Span);
         if ((sum ?? ExactNumber.Parse(text.Span)) is not { } shown) return DocumentErrors.NoNumber(Cursor.Path);
-        if (!isInteger && !stager.Context.AllNodesHave(Capability.Elements)) return DocumentErrors.NoInteger(Cursor.Path);
 
         var amount = ExactNumber.Of(increment.By);
         var result = shown + amount;

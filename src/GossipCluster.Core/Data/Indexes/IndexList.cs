@@ -18,9 +18,6 @@ public sealed record IndexList(ImmutableArray<string> Names)
     /// <summary>The longest name of an index, in bytes of UTF-8.</summary>
     public const int NameBytesMax = 1024;
 
-    // The most that a node without the capability for searches reads.
-    private const int OldCountMax = 8;
-
     internal static readonly Form<IndexList> Form =
         Forms.ArrayOf(Forms.Text(NameBytesMax), CountMax).As(names => new IndexList(names), list => list.Names);
 
@@ -29,9 +26,6 @@ public sealed record IndexList(ImmutableArray<string> Names)
 
     /// <summary>No indexes.</summary>
     public static IndexList None { get; } = new([]);
-
-    /// <summary>True if nodes of 0.5 cannot read this list.</summary>
-    public bool NeedsSearches => Names.Length > OldCountMax || Names.Any(name => name != Keys && !name.StartsWith('/'));
 
     /// <summary>Each query looks at all of them, so they are read once.</summary>
     internal IndexShape[] Shapes => field ??= [.. Names.Select(IndexShape.Of)];

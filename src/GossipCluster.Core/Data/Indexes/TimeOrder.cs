@@ -4,7 +4,7 @@ namespace GossipCluster.Core.Data.Indexes;
 /// <remarks>Each number is the first byte of such a value inside an index. Queries see it as <see cref="IndexValue.Text"/>.</remarks>
 internal enum TimeOrder : byte
 {
-    /// <summary>For prefixes, and while the cluster has nodes of 0.5.</summary>
+    /// <summary>For prefixes.</summary>
     ByText = 7,
 
     /// <summary>For ranges.</summary>

@@ -22,7 +22,6 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     private bool _isWhole;
     private bool _isAtomic;
     private Action<OperationStager, double>? _stageOldShare;
-    private Predicate<Capability>? _hasMemberWithout;
     private ulong _random;
 
     public Key Key => _key;
@@ -95,7 +94,6 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
         ReplyBytesMax = run.ReplyBytesMax;
         IsMemoryFull = run.IsMemoryFull;
         FreeBytes = run.FreeBytes;
-        _hasMemberWithout = context.HasMemberWithout;
         Guard = context.NeedsMoreThanMajority && !run.OnlyReads ? new RemovalGuard() : null;
         DefaultTimeToLive = context.TimeToLive?.Default ?? TimeToLive.Never;
         return Restart(tree, run);
@@ -127,8 +125,6 @@ internal sealed class KeyDraft(ReplicaTable table, MemberIndexes indexes) : ICom
     public KeyView As(DataType type) => View.Type is not { } actual || (actual == type && View.IsStream == WantsStream)
         ? View
         : throw new RedisCommandException("WRONGTYPE Operation against a key holding the wrong kind of value");
-
-    public bool AllNodesHave(Capability capability) => _hasMemberWithout?.Invoke(capability) != true;
 
     public ScoredMember? Find(DataType type, ReadOnlyMemory<byte> name) => As(type).Find(type, name);
 

@@ -25,11 +25,6 @@ public sealed record RedisReplies(IReadOnlyList<RedisReply> Items) : OperationRe
 
     internal override void Write(WireWriter writer) => (Footprint is null ? Form : TrackedForm).Write(writer, this);
 
-    internal override OperationResult WithRoomFromText() =>
-        Items is [.., RedisReply.Failure last] && RoomAsText.BytesIn(last.Text) is { } bytes
-            ? this with { Items = [.. Items.SkipLast(1), new RedisReply.RoomNeeded(bytes)] }
-            : this;
-
     private static bool ContainsData(RedisReply reply) =>
         reply is RedisReply.Bulk or RedisReply.Real || (reply is RedisReply.Aggregate many && many.Items.Any(ContainsData));
 }

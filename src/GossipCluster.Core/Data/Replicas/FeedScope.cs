@@ -30,9 +30,6 @@ public sealed class FeedScope : IEquatable<FeedScope>
     /// <summary>True for the feed of all buckets of a type.</summary>
     public bool IsType => _kind == Kind.Type;
 
-    /// <summary>What a node needs to read this scope; null if every node can.</summary>
-    public Capability? Needs => IsType ? Capability.Searches : null;
-
     /// <summary>The flat form of the key, the bucket or the bucket type.</summary>
     public ReadOnlySpan<byte> Flat => _flat;
 

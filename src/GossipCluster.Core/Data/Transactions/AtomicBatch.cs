@@ -18,9 +18,6 @@ public sealed record BatchStep(string Name, Operation.Conditional Operation, Tim
     /// <summary>Gives the key a number, after <see cref="Operation"/>. The step then returns that number, and no value.</summary>
     public KeyNumbering? Numbering { get; init; }
 
-    /// <inheritdoc cref="Operation.Needs"/>
-    public Capability? Needs => Numbering is null ? Operation.Needs : Capability.Searches;
-
     internal bool HasReply => ReturnsValue || Numbering is not null;
 }
 
@@ -68,7 +65,7 @@ public sealed record AtomicBatch : OnBucket
     public IReadOnlyList<BatchStep> Steps { get; }
 
     /// <inheritdoc/>
-    public override Capability? Needs => Steps.Max(step => step.Needs);
+    public override Capability? Needs => Steps.Max(step => step.Operation.Needs);
 
     internal override byte Code => WireCode;
 

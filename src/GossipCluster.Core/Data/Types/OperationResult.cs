@@ -20,9 +20,6 @@ public abstract record OperationResult
 
     /// <summary>Appends what <see cref="Operation.ResultForm"/> reads.</summary>
     internal abstract void Write(WireWriter writer);
-
-    /// <summary>The meaning of a result whose sender may have used <see cref="RoomAsText"/>.</summary>
-    internal virtual OperationResult WithRoomFromText() => this;
 }
 
 /// <summary>A result as it arrives from another node. Only the operation that waits for it knows its form.</summary>

@@ -28,7 +28,7 @@ public abstract partial record Operation
         public bool AllowsDuplicates { get; init; }
 
         /// <inheritdoc/>
-        public override Capability? Needs => Content.Needs ?? (AllowsDuplicates ? Capability.Searches : null);
+        public override Capability? Needs => Content.Needs;
 
         /// <inheritdoc/>
         public override bool Removes => true;

@@ -39,9 +39,4 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
 
     /// <summary>True for a key of an atomic bucket, which has no concurrent writes.</summary>
     internal bool IsAtomic { get; init; }
-
-    /// <summary>Says whether a member lacks a capability; null if none does.</summary>
-    internal Predicate<Capability>? HasMemberWithout { get; init; }
-
-    internal bool AllNodesHave(Capability capability) => HasMemberWithout?.Invoke(capability) != true;
 }

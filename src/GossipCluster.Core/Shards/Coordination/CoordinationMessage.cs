@@ -65,10 +65,7 @@ public abstract record CoordinationMessage(ulong Call) : CallMessage(Call)
     }
 
     /// <summary>The result of a forwarded operation that has run.</summary>
-    public sealed record RelayedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, OperationResult Result) : CoordinationMessage(Call);
-
-    /// <summary>Replies in which every error is one for the client, and none is <see cref="RoomAsText"/>.</summary>
-    public sealed record TypedReplies(RelayedReplies Answer) : CoordinationMessage(Answer.Call);
+    public sealed record TypedReplies(ulong Call, WriteOutcome Outcome, DotSet Clock, OperationResult Result) : CoordinationMessage(Call);
 
     /// <summary>A forwarded transaction has changed nothing, because one of its replies needs so many bytes.</summary>
     public sealed record RoomRefusal(ulong Call, long Bytes) : CoordinationMessage(Call);

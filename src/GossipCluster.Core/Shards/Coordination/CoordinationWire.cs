@@ -73,9 +73,9 @@ public static class CoordinationWire
         (call, digest, hasDatum, behind, state, clock, ids) => new StateRead(call, digest, hasDatum, behind, state, clock, ids),
         m => (m.Call, m.Digest, m.HasDatum, m.Behind, m.State, m.Clock, m.IdCompactions));
 
-    private static readonly Form<RelayedReplies> Replies = Fields(
+    private static readonly Form<TypedReplies> Replies = Fields(
         Varint, Outcome, DotSet.Form, EncodedResult.Form,
-        (call, outcome, clock, result) => new RelayedReplies(call, outcome, clock, result), m => (m.Call, m.Outcome, m.Clock, m.Result));
+        (call, outcome, clock, result) => new TypedReplies(call, outcome, clock, result), m => (m.Call, m.Outcome, m.Clock, m.Result));
 
     private static readonly Form<(WriteId? Id, TimeToLive? TimeToLive)> IdAndTime =
         Fields(OptionalValue(WriteId.Form), OptionalValue(TimeToLive.Form), (id, timeToLive) => (id, timeToLive), more => more);
@@ -125,7 +125,6 @@ public static class CoordinationWire
             m => (m.Call, m.Number, m.IsReset, m.IsLast, m.States, m.Clock, m.IsComplete))),
         (18, Fields(Varint, Key.Form, Flag, (call, key, recalls) => new RightsRequest(call, key, recalls), m => (m.Call, m.Key, m.Recalls))),
         (19, Fields(Varint, OptionalValue(Long), DotSet.Form, (call, ring, clock) => new RightsReply(call, ring, clock), m => (m.Call, m.Ring, m.Clock))),
-        (20, Replies),
         (21, Fields(Varint, Long, (call, ring) => new BarrierRequest(call, ring), m => (m.Call, m.RingVersion))),
         (22, Fields(
             Varint, Flag, DotSet.Form, (call, behind, clock) => new BarrierReply(call, behind, clock), m => (m.Call, m.Behind, m.Clock))),
@@ -147,7 +146,7 @@ public static class CoordinationWire
         (36, RemovedRequest.Form),
         (37, RemovedReply.Form),
         (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left))),
-        (39, Replies.As(answer => new TypedReplies(answer), m => m.Answer)),
+        (39, Replies),
         (40, Fields(Varint, Long, (call, bytes) => new RoomRefusal(call, bytes), m => (m.Call, m.Bytes))),
         (41, IndexRequest.Form),
         (42, IndexReply.Form),
@@ -164,8 +163,8 @@ public static class CoordinationWire
     /// <summary>Takes the first bytes of a message. Returns its call if it is an answer with a value, and otherwise null.</summary>
     public static ulong? CallOfValueIn(ReadOnlySpan<byte> start)
     {
-        // StateRead, RelayedReplies, CondensedRead and TypedReplies.
-        if (start is not [1, 7 or 20 or 28 or 39, .. var fields]) return null;
+        // StateRead, CondensedRead and TypedReplies.
+        if (start is not [1, 7 or 28 or 39, .. var fields]) return null;
 
         var reader = new WireReader(fields);
         var call = reader.ReadVarint();

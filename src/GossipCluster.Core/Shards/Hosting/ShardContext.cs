@@ -13,8 +13,6 @@ internal sealed class ShardContext(
     NodeName self, int index, int count, ShardOptions options, IShardEffects effects, Func<DateTimeOffset> wallClock, Func<ulong> random)
     : IRoundHost
 {
-    private Predicate<Capability>? _hasMemberWithout;
-
     /// <summary>While clients are busy, audits and invariant checks run one step in this many ticks.</summary>
     public const int LoadedTicksPerStep = 8;
 
@@ -134,11 +132,9 @@ internal sealed class ShardContext(
     public WriteContext Complete(in WriteContext context)
     {
         var now = WallClock;
-        _hasMemberWithout ??= capability => View.HasMemberWithout(capability);
         return context with
         {
             Now = now,
-            HasMemberWithout = _hasMemberWithout,
             StageOldShare = Rules.StageOldShare,
             RefusedUpTo = RefusedUpToAt(now),
         };

@@ -45,7 +45,6 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
             List<Key>? edited = null;
             work.AddWalk(async slicer => edited = await FindEdited(hosted.Replica, open, slicer), endsAt: TimeSpan.MaxValue);
             while (edited is null) yield return open is null ? PurgeWait.Work : PurgeWait.Rewrites;
-            while (edited.Count > 0 && shard.View.HasMemberWithout(Capability.Searches)) yield return PurgeWait.Peers;
 
             open = [.. edited.Where(key => BytesOf(hosted, key) > BatchBytesMax)];
             List<RewriteBatch> batches = [.. InBatches(hosted, edited).Select(keys => new RewriteBatch(shard, hosted, keys, requests))];

@@ -51,15 +51,6 @@ public sealed record Query(Key Bucket, QueryFilter? Filter, ReadQuorum Quorum)
     /// <summary>The position at which the previous page has ended: see <see cref="QueryCursor"/>.</summary>
     internal byte[]? After { get; init; }
 
-    /// <summary>The query in a form that all members of a cluster can answer; null if there is none.</summary>
-    /// <remarks>Each version with <see cref="Capability.Searches"/> also has the earlier capabilities.</remarks>
-    internal Query? For(ShardView? cluster)
-    {
-        if (cluster?.HasMemberWithout(Capability.Searches) != true) return this;
-        if (Filter is null) return null;
-        return this with { Plan = null, Filter = cluster.HasMemberWithout(Capability.TimeSpellings) ? Filter.ByText : Filter };
-    }
-
     internal SearchTask TaskAfter(byte[]? position) => new(Bucket, Plan!, position, Limit, BytesMax, ReturnsValues && !Plan!.IsTotal);
 }
 
@@ -94,9 +85,6 @@ public abstract record QueryReply
 
     /// <summary>503: matches could be missing.</summary>
     public sealed record Incomplete(string Sentence) : QueryReply;
-
-    /// <summary>409: a member of the cluster cannot answer such a query.</summary>
-    public sealed record OlderNodes(string Sentence) : QueryReply;
 
     /// <summary>400: a match has a value that a sum cannot include.</summary>
     public sealed record NotANumber(string Sentence) : QueryReply;

@@ -23,20 +23,14 @@ public static class QueryCursor
         var bytes = new byte[length];
         if (Base64Url.DecodeFromChars(cursor, bytes, out _, out _) != System.Buffers.OperationStatus.Done) return null;
         var position = bytes[ChecksumBytes..];
-        if (Of(query, position, TimeOrder.ByMoment) == cursor) return query with { After = position };
-
-        // Pages that began before the end of an upgrade keep their order.
-        if (query.Filter is not { } filter || Of(query, position, TimeOrder.ByText) != cursor) return null;
-        return query with { After = position, Filter = filter.ByText, Plan = filter.Times == TimeOrder.ByText ? query.Plan : null };
+        return Of(query, position) == cursor ? query with { After = position } : null;
     }
 
-    internal static string Of(Query query, byte[] position) => Of(query, position, query.Filter?.Times ?? TimeOrder.ByMoment);
-
-    private static string Of(Query query, byte[] position, TimeOrder times)
+    internal static string Of(Query query, byte[] position)
     {
         var path = query.Plan?.Path;
         var seed = (path?.IsDescending ?? query.IsDescending) ? 1 : 0;
-        if (times == TimeOrder.ByMoment) seed += 2;
+        if (query.Filter?.Times != TimeOrder.ByText) seed += 2;
         if (query.Plan is { IsTotal: true }) seed += 4;
         seed += 8 * (path?.FixedCount ?? 0);
 

@@ -23,9 +23,6 @@ internal static class QueryFailures
     public static QueryReply ProposerBuilding { get; } = new QueryReply.Building(
         "The node that decides for the bucket has not built the index. Try again, or check that the node has free memory.");
 
-    public static QueryReply OlderNodes { get; } =
-        new QueryReply.OlderNodes("Older nodes cannot answer this query. Finish the upgrade first.");
-
     public static QueryReply NotANumber(Key key, QueryPlan plan) => new QueryReply.NotANumber(
         $"The member {plan.Search.Sum} of '{key.Name}' cannot be added. It is no number, or has more than {Total.DigitsMax} digits.");
 

@@ -328,11 +328,8 @@ internal abstract class KeyRequest(RequestParts parts, HostedReplica hosted, Wri
         else RelayResult(outcome, ClockAfter);
     }
 
-    protected void RelayResult(WriteOutcome outcome, DotSet clock)
-    {
-        var answer = new CoordinationMessage.RelayedReplies(Origin!.Call, outcome, clock, Result!);
-        Reply(new CoordinationMessage.TypedReplies(answer));
-    }
+    protected void RelayResult(WriteOutcome outcome, DotSet clock) =>
+        Reply(new CoordinationMessage.TypedReplies(Origin!.Call, outcome, clock, Result!));
 
     /// <summary>Takes another number and Command. Answers to the earlier number then count for nothing.</summary>
     protected void Renumber(WriteCommand next)

@@ -45,10 +45,9 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         var running = parts.Running;
         routes.On<CoordinationMessage.Forward>(Begin);
         routes.On<CoordinationMessage.Relayed>((at, answer) => running[answer.Call]?.Relay(at.From, answer, result: null));
-        routes.On<CoordinationMessage.TypedReplies>((at, typed) => Relay(at.From, typed.Answer, ResultIn(typed.Answer)));
-        routes.On<CoordinationMessage.RelayedReplies>((at, answer) => Relay(at.From, answer, ResultIn(answer)?.WithRoomFromText()));
+        routes.On<CoordinationMessage.TypedReplies>((at, answer) => Relay(at.From, answer));
         routes.On<CoordinationMessage.RoomRefusal>((_, answer) => running[answer.Call]?.Refuse(OperationError.NeedsRoom(answer.Bytes)));
-        routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(RoomAsText.Read(answer.Error)));
+        routes.On<CoordinationMessage.RelayedRefusal>((_, answer) => running[answer.Call]?.Refuse(answer.Error));
         routes.On<CoordinationMessage.NotTaken>((at, refusal) => running[refusal.Call]?.RefusedBy(at.From, refusal.Reason));
         routes.On<AnswerDropped>((_, dropped) => (running[dropped.Call] as CommandRead)?.GiveUp(TooFullToRead));
         routes.On<ReplicaEffect.Committed>((_, committed) => running[committed.Op]?.Committed(committed));
@@ -118,19 +117,13 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         Begin(command, request.Hosted, request.Client, origin: null, request.Trace, passed.Region);
     }
 
-    /// <summary>Null if the result is malformed, or if no request waits for it.</summary>
-    private OperationResult? ResultIn(CoordinationMessage.RelayedReplies answer)
+    private void Relay(NodeName from, CoordinationMessage.TypedReplies answer)
     {
-        if (parts.Running[answer.Call] is not { } request) return null;
+        if (parts.Running[answer.Call] is not { } request) return;
 
         var result = answer.Result is EncodedResult encoded ? encoded.ReadFor(request.Operation) : answer.Result;
         if (result is null) Malformed++;
-        return result;
-    }
-
-    private void Relay(NodeName from, CoordinationMessage.RelayedReplies answer, OperationResult? result)
-    {
-        if (result is not null) parts.Running[answer.Call]!.Relay(from, new(answer.Call, answer.Outcome, answer.Clock, null), result);
+        else request.Relay(from, new(answer.Call, answer.Outcome, answer.Clock, null), result);
     }
 
     /// <summary>A read may have left for another node while the replica was busy.</summary>
@@ -210,11 +203,6 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         var invalid = OperationValidator.Check(command.Type, command.Operation, shard.Options.Replica.Limits);
         if (invalid is not null) return new WriteReply.Refused(invalid);
         if (command.Operation.Needs is { } needed && shard.View.HasMemberWithout(needed)) return NeedsUpgrade(command.Type);
-
-        // An older node that has joined after the declaration would propose the write without checking it.
-        var isChecked = shard.View.HasUniqueIndex(command.Key)
-            && command.Operation.WithoutConditions() is not (null or Operation.Delete or { IsRead: true });
-        if (isChecked && shard.View.HasMemberWithout(Capability.Searches)) return NeedsUpgrade(command.Type);
 
         foreach (var admission in parts.Admissions)
         {

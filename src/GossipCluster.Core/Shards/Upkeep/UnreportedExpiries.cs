@@ -58,7 +58,7 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
 
     private int Rank => hosted.Protocol.Role.Primaries
         .TakeWhile(node => node != shard.Self)
-        .Count(node => shard.Reaches(node) && shard.View.Can(node, Capability.KeyEvents));
+        .Count(shard.Reaches);
 
     private IKeyEventSink Sink => hosted.Replica.Cleanup.Ends.Sink!;
 

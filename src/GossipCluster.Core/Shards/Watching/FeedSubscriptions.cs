@@ -300,7 +300,7 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         foreach (var node in shard.View.Ring.PreferenceList(subscription.Address.Partition).Primaries(subscription.Address.N))
         {
             if (node == subscription.Source) continue;
-            if (node == shard.Self || CanAsk(node, subscription)) shard.Send(node, subscription.Address, keep);
+            if (node == shard.Self || shard.Reachable.Contains(node)) shard.Send(node, subscription.Address, keep);
         }
     }
 
@@ -330,7 +330,7 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
 
         return null;
 
-        bool CanFollow(NodeName node) => CanAsk(node, subscription) && !subscription.Avoids(node, shard.Now);
+        bool CanFollow(NodeName node) => shard.Reachable.Contains(node) && !subscription.Avoids(node, shard.Now);
     }
 
     /// <summary>True if a node is a primary, and most primaries of its region cannot be reached.</summary>
@@ -338,8 +338,4 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
         shard.View.Ring.PreferenceList(address.Partition).RegionsFor(shard.Self)
             .Select(region => region.Take(address.N).ToList())
             .Any(primaries => primaries.Contains(lost) && 2 * primaries.Count(shard.Reaches) <= primaries.Count);
-
-    private bool CanAsk(NodeName peer, FeedSubscription subscription) =>
-        shard.Reachable.Contains(peer) && (subscription.Reader.Scope.Needs is not { } needed || shard.View.Can(peer, needed))
-        && (!subscription.Reader.WantsOnlyNames || shard.View.Can(peer, Capability.NameFeeds));
 }

@@ -71,7 +71,7 @@ internal static class BackupEndpoints
     /// A Redis key of more than 72 MiB has several lines in a row. Each has a `part` of the map in place of `value`, and all but
     /// the first have `"continues":true`.
     /// With `"devices":true`, the first line has the cluster's `family`, atomic documents have their `identity`, and the records about
-    /// devices follow the keys. That needs version 0.6 on all nodes.
+    /// devices follow the keys.
     /// An export pauses, so that it does not delay clients. A node without clients, and with much free memory, answers with the
     /// header `GossipCluster-Idle`. If all nodes do, send `"idle":true`: the export then pauses only if this node gets clients.
     /// </remarks>
@@ -122,9 +122,8 @@ internal static class BackupEndpoints
         return !traffic.HasClients && memory.LimitBytes - memory.UsedBytes > CopiesOfExportedKey * largestKeys;
     }
 
-    /// <summary>Null if devices could not rely on a backup: a node of 0.5 keeps no identities, and a restore may lack marks.</summary>
-    private static Hex? FamilyOf(ICluster cluster) =>
-        cluster.History is { IsRestoring: false } history && cluster.State.AllHave(Capability.Selections) ? new Hex(history.Family) : null;
+    /// <summary>Null if devices could not rely on a backup: during a restore, the cluster may lack marks.</summary>
+    private static Hex? FamilyOf(ICluster cluster) => cluster.History is { IsRestoring: false } history ? new Hex(history.Family) : null;
 
     /// <param name="Known">The leaves of an earlier export; null for all keys.</param>
     /// <param name="Idle">True if no other node has clients, whose requests this one would have to serve.</param>

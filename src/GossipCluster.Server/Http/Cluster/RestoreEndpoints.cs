@@ -35,8 +35,7 @@ internal static class RestoreEndpoints
         var hasFamily = ulong.TryParse(body.Family, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var family);
         if (body.Family is not null && !hasFamily) return Refusal.BadParameter("'family' must be that in the files of the backup.");
 
-        var canInherit = hasFamily && cluster.State.AllHave(Capability.Selections);
-        var begin = new MetadataProtocol.BeginRestore(backup, canInherit ? family : null, NewEra(), clock.GetUtcNow());
+        var begin = new MetadataProtocol.BeginRestore(backup, hasFamily ? family : null, NewEra(), clock.GetUtcNow());
         var refusal = MemberEndpoints.RefusalOf(await cluster.ChangeAsync(begin, http.RequestAborted));
         var history = cluster.History;
         if (history.Backup != backup)

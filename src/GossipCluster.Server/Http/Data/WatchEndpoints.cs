@@ -92,8 +92,6 @@ internal sealed class WatchEndpoints(
         {
             case FeedReply.BadPosition bad:
                 return Refusal.BadPosition(bad.Sentence);
-            case FeedReply.OlderNodes older:
-                return new Refusal(409, "older-nodes", older.Sentence);
             case FeedReply.Opened opened:
                 await using (opened.Watch) await SendAsync(http, opened.Watch, request, place.Type);
                 return Results.Empty;

@@ -25,14 +25,6 @@ internal sealed class SyncAnswer(int version)
         _ => throw new UnreachableException($"No answer for {status}."),
     };
 
-    /// <summary>Where a device can fall back, it gets the same title as from a node of 0.5, and so has only one case.</summary>
-    public static Refusal DuringUpgrade(SyncDevice sync) => sync switch
-    {
-        { Access.IsWhole: false } => new(409, "older-nodes", SentAccess.NeedsUpgrade),
-        { Version: > 1 } => new(400, SyncError.UnsupportedVersion, "The server takes only version 1 until its upgrade is done."),
-        _ => new(400, "bad-sync", "The server takes only basic steps until its upgrade is done."),
-    };
-
     public Answer Of(DeviceReply reply)
     {
         var json = new JsonBuffer().Raw((byte)'{');

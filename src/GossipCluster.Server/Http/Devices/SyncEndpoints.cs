@@ -96,7 +96,6 @@ internal sealed class SyncEndpoints(
     {
         var sync = (SyncDevice)command.Operation;
         var reply = await gateway.Store.WriteAsync(command).AsTask().WaitAsync(cancel);
-        if (reply is WriteReply.Refused { Error.Problem: OperationProblem.OlderNodes }) return SyncAnswer.DuringUpgrade(sync);
         if (reply is not WriteReply.Written { Result: DeviceReply result }) return Refusal.Of(reply, command);
 
         return await SendAsync(http, result, sync.Version);

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using GossipCluster.Client.Devices;
 using GossipCluster.Core.Data.Devices;
+using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
@@ -77,7 +78,6 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             Epoch = request.Epoch,
             WaitTime = TimeSpan.FromSeconds(request.Wait),
             UserDevicesMax = devicesMax,
-            IsExtended = request.Extended,
         };
         return sync.Complaint is { } complaint ? BadSync(complaint) : null;
     }
@@ -93,6 +93,9 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         return null;
     }
 
+    private static bool IsExtended(BatchStep step) =>
+        step.Numbering is not null || step.Operation.Inner is EditDocument { IsExtended: true } or EditDocument { Identity: not null };
+
     private Refusal? AddChanges(IReadOnlyList<SentChange> changes, bool isExtended)
     {
         foreach (var sent in changes)
@@ -107,7 +110,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
                 refusal = new ChangeRefusal(bad.Title, bad.Sentence);
                 steps.Clear();
             }
-            else if (!isExtended && steps.Exists(step => step.Needs is not null))
+            else if (!isExtended && steps.Exists(IsExtended))
             {
                 // An endpoint of 0.5 shows a match to its rules as if it were the name of a member.
                 refusal = new ChangeRefusal(SyncError.NotExtended.Error, SyncError.NotExtended.Message);

@@ -54,7 +54,6 @@ internal sealed class QueryEndpoints(StoreGateway gateway)
             QueryReply.Page page => await ShowAsync(http, new QueryAnswer(query, page, given.Flag("stats") ?? false), turn),
             QueryReply.Building building => Refusal.Again("index-building", building.Sentence),
             QueryReply.Incomplete incomplete => Refusal.Again("query-incomplete", incomplete.Sentence),
-            QueryReply.OlderNodes older => new Refusal(409, "older-nodes", older.Sentence),
             QueryReply.NotANumber invalid => new Refusal(400, "not-a-number", invalid.Sentence),
             QueryReply.TooLarge large => new Refusal(413, "operation-too-large", large.Sentence),
             QueryReply.ReadFailed failed => Refusal.Of(failed.Reply, place.Type.DataType)!,

@@ -36,9 +36,7 @@ internal sealed class EventSetting(ClusterDirectory directory)
     }
 
     /// <summary>True if commands in plain databases shall use <see cref="EventSteps"/>.</summary>
-    public bool UsesEventSteps => Classes.HasWrites && !HasOlderMember;
-
-    private bool HasOlderMember => directory.View.HasMemberWithout(Capability.KeyEvents);
+    public bool UsesEventSteps => Classes.HasWrites;
 
     /// <summary>Replies when all reachable nodes use the new value.</summary>
     public async Task<RedisReply> SetAsync(RedisConnection client, ReadOnlyMemory<byte> value)
@@ -74,13 +72,11 @@ internal sealed class EventSetting(ClusterDirectory directory)
     }
 
     /// <summary>Libraries add their classes with the token of an application. Removing one can break other applications.</summary>
-    private void Admit(RedisConnection client, EventClasses present, EventClasses wanted)
+    private static void Admit(RedisConnection client, EventClasses present, EventClasses wanted)
     {
         client.Require(Access.Write, wanted.Covers(present) ? ChannelCommands.Bucket : string.Empty);
         if (!client.Server.Keyspace.Status.IsReady)
             throw new RedisCommandException("LOADING This node is starting. Use another node, or try again in a moment.");
-        if (!present.Covers(wanted) && HasOlderMember)
-            throw new RedisCommandException($"{Failed}A node of version 0.5 would report no events. {KeyCommand.Upgrade}");
     }
 
     private sealed record Parsed(MetadataTable Table, EventClasses Classes);

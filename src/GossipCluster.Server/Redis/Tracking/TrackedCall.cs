@@ -11,9 +11,6 @@ internal sealed class TrackedCall
     /// <summary>True if the client may keep the reply.</summary>
     public required bool IsCached { get; init; }
 
-    /// <summary>False while a member of the cluster could not read such a request.</summary>
-    public bool WantsFootprint { get; set; }
-
     /// <summary>The request that it was last sent in.</summary>
     public TrackedRequest? Request { get; set; }
 

@@ -39,8 +39,6 @@ internal sealed partial class TrackingHub(NodeStore store, ClusterDirectory dire
     /// <summary>Ends when all partitions have a source, or after a short time. Without one, each read is invalidated at once.</summary>
     public Task Started => _started.Task;
 
-    public bool HasFootprints => !directory.View.HasMemberWithout(Capability.NameFeeds);
-
     private bool HasAllSources => Tracker.LiveCount == Types.Length * directory.View.Ring.PartitionCount;
 
     public static TrackingHub Start(NodeStore store, ClusterDirectory directory, TimeProvider clock, ILogger log)

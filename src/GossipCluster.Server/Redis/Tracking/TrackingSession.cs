@@ -86,7 +86,6 @@ internal sealed class TrackingSession(RedisConnection client, TrackingHub hub)
         _isInBatch = true;
         if (Options.IgnoresOwnWrites && !Array.TrueForAll(groups, group => group.OnlyReads)) _isHeld = true;
 
-        var wantsFootprints = hub.HasFootprints;
         foreach (var group in groups)
         {
             var request = hub.Begin(_cache, bucket, group);
@@ -94,7 +93,6 @@ internal sealed class TrackingSession(RedisConnection client, TrackingHub hub)
             {
                 call.Tracking!.Request = request;
                 call.Tracking.Place = place;
-                call.Tracking.WantsFootprint = wantsFootprints;
             }
         }
     }

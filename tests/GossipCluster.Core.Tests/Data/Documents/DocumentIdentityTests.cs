@@ -18,11 +18,12 @@ public sealed class DocumentIdentityTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public void It_survives_all_writes_but_a_delete(bool isOfPreviousRelease)
+    public void It_survives_all_writes_but_a_delete(bool isStored)
     {
-        _context = _context with { HasMemberWithout = _ => isOfPreviousRelease };
+        // Release 0.5 has stored no identity, as a plain bucket stores none.
+        _context = _context with { IsAtomic = isStored };
         var identity = Write(Put("{'n':1}"));
-        _context = _context with { HasMemberWithout = null, Now = _context.Now.AddDays(1) };
+        _context = _context with { IsAtomic = true, Now = _context.Now.AddDays(1) };
         Operation[] writes =
         [
             Edit("/n", Increment(1)), Put("{}"), Patch("{'a':1}"), new Operation.Replace(Put("{}")),
@@ -57,19 +58,7 @@ public sealed class DocumentIdentityTests
         var reader = new WireReader(writer.Written);
         var restore = OperationWire.Read(ref reader)!;
 
-        Assert.Equal(Capability.Selections, restore.Needs);
         Assert.Equal(6U, Write(restore));
-    }
-
-    [Fact]
-    public void None_is_stored_while_a_node_cannot_read_it()
-    {
-        _context = _context with { HasMemberWithout = _ => true };
-        Write(Put("{}"));
-
-        var items = _replica.Durable.TreeOf(Job).GetEnumerator();
-        Assert.True(items.MoveNext());
-        Assert.Null(new DocumentItem(items.Current.Payload).Identity);
     }
 
     private uint? Write(Operation operation)

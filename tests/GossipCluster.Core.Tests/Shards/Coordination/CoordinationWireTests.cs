@@ -43,7 +43,6 @@ public sealed class CoordinationWireTests
             1, Key, DataType.Set, Operation.Touch.Instance, new WriteQuorum(3, 2, 2, 0, 1) { InAllRegions = true },
             TimeSpan.FromSeconds(5), TimeSpan.Zero, null,
             false, null, new TimeToLive(Default: null, TimeSpan.FromSeconds(1))),
-        new CoordinationMessage.RelayedReplies(2, new WriteOutcome.Written(2, 1, 2, true), Clock, Replies),
         new CoordinationMessage.Forward(
             1, Key, DataType.Set, new Operation.Conditional(null), new WriteQuorum(3, 2, 2, 0, 0), TimeSpan.FromSeconds(5), TimeSpan.Zero,
             null, true, null, null) { Decides = true },
@@ -64,7 +63,7 @@ public sealed class CoordinationWireTests
         new CoordinationMessage.BarrierRequest(3, 17),
         new CoordinationMessage.BarrierReply(3, Behind: true, Clock),
         new CoordinationMessage.NotTaken(4, RefusalReason.Late),
-        new CoordinationMessage.TypedReplies(new(2, new WriteOutcome.Written(2, 1, 2, true), Clock, Replies)),
+        new CoordinationMessage.TypedReplies(2, new WriteOutcome.Written(2, 1, 2, true), Clock, Replies),
         new CoordinationMessage.RoomRefusal(3, 800),
         new IndexRequest(3, 17, new IndexSelection(Key, "/v", new PositionRange([4], [5], true), 21), [new(0, null, Clock), new(7, Clock)]),
         new IndexReply(3, 2, [new(7, IndexState.Behind, Clock, Clock)], [new([2, 0, 97], 500)], [new([0, 98], 0)]),
@@ -105,7 +104,7 @@ public sealed class CoordinationWireTests
             var writer = new WireWriter();
             CoordinationWire.Write(writer, message);
             var hasValue = message is CoordinationMessage.StateRead or CoordinationMessage.CondensedRead
-                or CoordinationMessage.RelayedReplies or CoordinationMessage.TypedReplies;
+                or CoordinationMessage.TypedReplies;
 
             Assert.Equal(hasValue ? message.Call : null, CoordinationWire.CallOfValueIn(writer.Written[..Math.Min(12, writer.Length)]));
         }

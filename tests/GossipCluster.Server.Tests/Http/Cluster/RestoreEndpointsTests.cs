@@ -8,10 +8,7 @@ public sealed class RestoreEndpointsTests : IAsyncLifetime
     private const string Begin = """{"backup":"first","family":"00000000000000aa"}""";
     private const string Records = "/types/shops/buckets/north/devices";
 
-    private readonly MemoryNode _node = new()
-    {
-        Cluster = new MemoryCluster(16, "b") { Facts = facts => facts with { Capabilities = Capabilities.All } },
-    };
+    private readonly MemoryNode _node = new() { Cluster = new MemoryCluster(16, "b") };
 
     public ValueTask InitializeAsync() => _node.InitializeAsync();
 

@@ -31,25 +31,6 @@ public sealed class DeviceRegionsSpec : ClusterTest
             Assert.Contains("""{"sold":1}""", await AnswersAsync(node, upload, "\"documents\""), StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Extended_steps_get_no_outcome_while_any_region_has_an_older_node()
-    {
-        TakesLong();
-        Dictionary<string, string> old = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "elements" };
-        var cluster = await StartCompleteAsync(2, new ClusterPlan
-        {
-            Extra = ["--partitions", "4"],
-            ExtraOf = name => ["--region", name == "n1" ? "eu" : "us"],
-            EnvironmentOf = name => name == "n2" ? old : [],
-        });
-        await cluster[0].Client.CreateAtomicTypeAsync("shops", "document", Cancel);
-        await AnswersAsync(cluster[0], Register, "\"mark\"");
-
-        var answer = await SyncAsync(cluster[0], """{"version":1,"device":"till","extended":true}""", Cancel);
-
-        Assert.StartsWith("400 bad-sync: The server takes only basic steps", answer, StringComparison.Ordinal);
-    }
-
     /// <summary>Repeats a request, as a device does, until the answer has this text.</summary>
     private static async Task<string> AnswersAsync(ClusterNode node, string json, string text)
     {

@@ -113,21 +113,6 @@ public sealed class SyncEndpointsTests : IDisposable
         string Selected(int ownBytes) => $$"""{"access":{{access}},{{Wait.PadRight(ownBytes)[1..]}}""";
     }
 
-    [Theory]
-    [InlineData("""{"version":1,"device":"till","extended":true}""", "400 bad-sync")]
-    [InlineData("""{"version":2,"device":"till","extended":true}""", "400 unsupported-version")]
-    [InlineData("""{"version":1,"device":"till","access":{"reads":[]}}""", "409 older-nodes")]
-    [InlineData("""{"version":2,"device":"till","access":{"writes":[]}}""", "409 older-nodes")]
-    public async Task During_an_upgrade_a_device_is_told_to_fall_back_unless_it_has_a_selection(string request, string problem)
-    {
-        await using var node = new MemoryNode();
-        await StartAsync(node);
-        var older = new WriteReply.Refused(new OperationError(OperationProblem.OlderNodes, "Upgrade.", DataType.Document));
-        node.Store.OnWriteAsync = command => ValueTask.FromResult<WriteReply?>(command.Operation.Needs is null ? null : older);
-
-        Assert.Equal(problem, await SyncAsync(request));
-    }
-
     [Fact]
     public async Task No_device_reaches_the_store_while_a_backup_is_restored()
     {

@@ -97,17 +97,6 @@ public sealed class NotificationClusterSpec : ClusterTest
             $"AUTH {(await GossipCli.RunAsync(node, ["token", "create", .. words], Cancel)).Output.Trim()}";
     }
 
-    [Fact]
-    public async Task Notifications_cannot_be_turned_on_beside_an_older_node()
-    {
-        TakesLong();
-        Dictionary<string, string> old = new() { ["GOSSIPCLUSTER_TESTING"] = "1", ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "key-events" };
-        var cluster = await StartCompleteAsync(2, Plan with { Environment = old });
-        await WaitForWritesAsync(cluster[0]);
-
-        Assert.EndsWith("Upgrade all nodes.; +OK", await RunAsync(cluster[0], $"{Set} Ex; {Set} "), StringComparison.Ordinal);
-    }
-
     /// <summary>A client that comes too late is refused, because it would remove a letter. All others keep theirs.</summary>
     private static async Task CheckConcurrentAdditionsAsync(ClusterNode node, string application, string owner)
     {

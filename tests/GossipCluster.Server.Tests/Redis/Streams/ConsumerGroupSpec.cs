@@ -44,24 +44,6 @@ public sealed class ConsumerGroupSpec : ClusterTest
         }
     }
 
-    [Fact]
-    public async Task A_stream_gets_no_groups_and_no_counts_while_a_member_would_not_keep_them()
-    {
-        TakesLong();
-        var old = new Dictionary<string, string>(StringComparer.Ordinal)
-        {
-            ["GOSSIPCLUSTER_TESTING"] = "1",
-            ["GOSSIPCLUSTER__TESTING__WITHOUT"] = "consumer-groups",
-        };
-        var cluster = await StartCompleteAsync(2, Plan with { Environment = old });
-        using var client = await ConnectAsync(cluster[0]);
-
-        Assert.Equal("1-0; 2-0; :1; +OK", await client.RunAsync("XADD s 1 a b; XADD s MAXLEN 1 2 a b; XDEL s 2; XSETID s 3"));
-        Assert.EndsWith("all nodes.; :0", await client.RunAsync("XGROUP CREATE t g 0 MKSTREAM; EXISTS t"), StringComparison.Ordinal);
-        Assert.EndsWith("Upgrade all nodes.", await client.RunAsync("XSETID s 3 ENTRIESADDED 5"), StringComparison.Ordinal);
-        Assert.Contains("max-deleted-entry-id 0-0 entries-added :0", await client.RunAsync("XINFO STREAM s"), StringComparison.Ordinal);
-    }
-
     private static async Task<RedisClient> ConnectAsync(ClusterNode node)
     {
         var client = await RedisClient.ConnectAsync(node.RedisPort);

@@ -77,18 +77,6 @@ public sealed class KeyEventTests : IKeyEventSink
         Assert.Equal(0, world.KeyCount(world[0]));
     }
 
-    [Fact]
-    public void No_primary_waits_for_an_older_node()
-    {
-        var world = Start();
-        Run(world, world[0], "SET v EX 1");
-        world.Hold<CoordinationMessage.BarrierReply>(to: world[0]);
-        world[1].Do(shard => shard.See(new ViewWithoutEvents(world[1].Name, world.Ring)));
-        world.Pass(3);
-
-        Assert.Equal("new set expire expired", Names);
-    }
-
     [Theory]
     [InlineData(10, "new set expire expired")]
     [InlineData(40, "new set expire")]
@@ -227,9 +215,4 @@ public sealed class KeyEventTests : IKeyEventSink
 
     private Scenario Start(int nodes = 3, Mutant mutant = Mutant.None) =>
         new(nodes, options: new ShardOptions { Replica = new ReplicaOptions { Features = new(this) } }, mutant: mutant, hasRealTimes: true);
-
-    private sealed record ViewWithoutEvents(NodeName Self, Ring Ring) : ShardView(Self, Ring)
-    {
-        public override bool Can(NodeName peer, Capability capability) => capability != Capability.KeyEvents;
-    }
 }

@@ -34,9 +34,6 @@ public sealed record FindDuplicates : OnBucket
     /// <summary>The <see cref="DuplicatePage.Next"/> of the previous page; empty for the first one.</summary>
     public ReadOnlyMemory<byte> Previous { get; }
 
-    /// <inheritdoc/>
-    public override Capability? Needs => Capability.Searches;
-
     internal override byte Code => WireCode;
 
     internal override ICase<OperationResult> ResultForm => DuplicatePage.Form;

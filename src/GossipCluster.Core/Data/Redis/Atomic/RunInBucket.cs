@@ -39,7 +39,7 @@ public sealed record RunInBucket(IReadOnlyList<IReadOnlyList<ReadOnlyMemory<byte
 
     internal static readonly Form<RunInBucket> TrackedForm = Form.As(run => run with { WantsFootprint = true }, run => run);
 
-    /// <summary>True if the result shall have a <see cref="Footprint"/>. Only nodes with feeds of names read such a request.</summary>
+    /// <summary>True if the result shall have a <see cref="Footprint"/>.</summary>
     public bool WantsFootprint { get; init; }
 
     /// <summary>The bytes that the replies may have; 0 for no limit.</summary>

@@ -28,8 +28,6 @@ internal sealed class BitmapDraft
         const long BitsMax = (long)BytesMax * BitsPerByte;
         if (bitCount > BitsMax)
             throw _key.TooLarge($"ERR bit offset is out of range: a string has at most {BitsMax} bits. Use several keys.");
-        if (!_key.AllNodesHave(Capability.Bitmaps))
-            throw _key.TooLarge($"ERR A member of the cluster cannot read bitmaps. {KeyCommand.Upgrade}");
 
         var length = (int)((bitCount + BitsPerByte - 1) / BitsPerByte);
         if (length <= _length) return;

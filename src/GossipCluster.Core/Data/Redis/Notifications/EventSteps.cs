@@ -4,7 +4,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Redis.Notifications;
 
 /// <summary>Steps that say to which command on several keys they belong, because their events depend on that.</summary>
-/// <remarks>Plain databases use them only while notifications are on, so nodes of 0.5 never get them.</remarks>
+/// <remarks>Plain databases use them only while notifications are on.</remarks>
 public static class EventSteps
 {
     /// <summary>Deletes a key without an event, as a flush does.</summary>

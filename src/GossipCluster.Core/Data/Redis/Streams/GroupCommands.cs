@@ -23,8 +23,6 @@ internal static class GroupCommands
     /// <summary>Workers send this at each start, so an existing group is reported before any limit.</summary>
     private static async Sliced<RedisReply> Create(KeyDraft key, Arguments args)
     {
-        if (!StreamView.MayHaveGroups(key)) throw GroupErrors.NeedsUpgrade;
-
         RequireStream(key);
         var name = args.Next();
         var position = NextPosition(key, args, word => StreamId.Parse(word));

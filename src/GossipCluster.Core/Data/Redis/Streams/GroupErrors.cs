@@ -12,9 +12,6 @@ internal static class GroupErrors
     public static RedisCommandException NoGroup(KeyDraft key, ReadOnlyMemory<byte> group) =>
         new($"NOGROUP No such consumer group '{Arguments.TextOf(group)}' for key name '{NameOf(key)}'");
 
-    public static RedisCommandException NeedsUpgrade =>
-        new($"ERR A node of this cluster is too old for consumer groups and the counts of streams. {KeyCommand.Upgrade}");
-
     private static string NameOf(KeyDraft key)
     {
         var stored = Encoding.UTF8.GetBytes(Aliases.NameOf(key.Key, key.View.Tree).Name);

@@ -125,7 +125,6 @@ internal static class StreamCommands
 
         var before = StreamRemovals.Of(key.View);
         var after = new StreamRemovals((added - stream.Length) ?? before.Count, deleted == default ? before.DeletedMax : deleted);
-        if (after != before && !StreamView.MayHaveGroups(key)) throw GroupErrors.NeedsUpgrade;
         if (id != LastIdOf(key)) await Append(key, id, []);
         if (after != before) await after.Save(key);
         return Ok;

@@ -37,9 +37,8 @@ public readonly record struct StreamRemovals(long Count, StreamId DeletedMax)
         if (count == 0) return default;
 
         var known = Of(key.View);
-        var isKept = known != default || StreamView.MayHaveGroups(key);
         var deletedMax = deleted.Number > known.DeletedMax.Number ? deleted : known.DeletedMax;
-        return isKept ? new StreamRemovals(known.AddedWith(count), deletedMax).Save(key) : default;
+        return new StreamRemovals(known.AddedWith(count), deletedMax).Save(key);
     }
 
     internal Sliced Save(KeyDraft key)

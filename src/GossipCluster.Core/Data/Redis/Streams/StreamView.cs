@@ -36,9 +36,6 @@ internal readonly struct StreamView(KeyView view, ImmutableSortedSet<ScoredMembe
         return items.MoveNext() && StreamEntry.IdOf(ListBuilder.ValueOf(items.Current).Span).Number <= id.Number;
     }
 
-    /// <summary>False while a member would not keep groups and counts, unless the stream has groups already.</summary>
-    public static bool MayHaveGroups(KeyDraft key) => key.AllNodesHave(Capability.ConsumerGroups) || key.View.HasContent(GroupTable.Path);
-
     /// <summary>The fields of a stream that have content, apart from its list.</summary>
     public static IEnumerable<FieldName> UsedFields(KeyView stream)
     {

@@ -60,17 +60,6 @@ public sealed class BitCommandsTests
     }
 
     [Fact]
-    public void Beside_an_older_member_bits_are_read_but_not_written()
-    {
-        var context = RedisKey.ContextOf(0) with { HasMemberWithout = capability => capability == Capability.Bitmaps };
-        var commands = RedisKey.Parse("SET a; SETBIT 6 1; BITFIELD SET u8 0 1; BITFIELD GET u8 0; BITCOUNT; GET");
-
-        var result = New(0).Stage(DataType.Map, RedisKey.Key, commands, context);
-
-        Assert.Equal("OK; ERR; ERR; [97]; 3; a", RedisKey.Text(result));
-    }
-
-    [Fact]
     public void A_bitmap_with_an_expiry_is_no_lock()
     {
         var replica = New(0);
