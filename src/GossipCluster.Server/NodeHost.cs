@@ -40,6 +40,7 @@ internal static partial class NodeHost
     public static WebApplication Build(
         NodeSettings settings, ExitCode exit, IEmbedder? embedder = null, Action<WebApplicationBuilder>? adapt = null)
     {
+        Actors.Hosting.NodeModules.Register();
         var options = settings.Options;
         var http = WithPort(new Uri(options.Http));
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions

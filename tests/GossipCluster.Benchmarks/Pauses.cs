@@ -2,10 +2,10 @@ using System.Diagnostics;
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Redis;
 using static System.FormattableString;
 
 namespace GossipCluster.Benchmarks;

@@ -1,8 +1,11 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using GossipCluster.Core.Data;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
+using GossipCluster.Documents;
+using GossipCluster.Redis;
 using GossipCluster.Tests;
 
 namespace GossipCluster.Core.Tests;
@@ -14,18 +17,14 @@ public sealed class KernelTests
     [
         "Slicing", "Wire", "Causality",
         "Cluster.Placement", "Cluster.Metadata", "Cluster.Membership", "Cluster.Dissemination", "Cluster.Detection",
-        "Data.Items", "Paxos", "Data.Types", "Data.Replicas", "Data.Indexes", "Data.Queries", "Data.Transactions",
+        "Data.Items", "Paxos", "Data.Types", "Data.Replicas", "Data.Transactions",
         "Shards.Rounds", "Shards.Replication", "Shards.Coordination", "Shards.Feeds", "Shards.Invariants", "Shards.Audit",
         "Shards.Hosting", "Shards.Regions", "Shards.AntiEntropy", "Shards.Voters", "Shards.Requests", "Shards.Consensus",
         "Shards.Watching", "Shards.Upkeep",
     ];
 
-    // A new folder in Data needs no entry. It has the place of "Data".
     private static readonly string[] Features =
-    [
-        "Data.Documents", "Data.Devices", "Data.Redis", "Data",
-        "Shards.Queries", "Shards.Limits", "Shards.Atomic", "Shards.Purging", "Shards.Profiling", "Shards.Operations", "Shards",
-    ];
+        ["Shards.Limits", "Shards.Atomic", "Shards.Purging", "Shards.Profiling", "Shards.Operations", "Modules", "Shards"];
 
     [Slow]
     [Fact(DisplayName = "Each folder of Core uses only those before it, and the catalog")]
@@ -40,11 +39,22 @@ public sealed class KernelTests
     [Fact]
     public void The_kernel_names_no_documents_devices_or_Redis() => AssertNone(LinesWith("Document|Device|Redis", Kernel));
 
+    [Slow]
     [Fact]
-    public void Documents_and_devices_name_no_Redis() => AssertNone(LinesWith("Redis", ["Data.Documents", "Data.Devices"]));
+    public void Each_folder_of_Documents_uses_only_those_before_it() => AssertNone(FolderOrder.ViolationsIn(
+        typeof(DocumentsModule).Assembly, "Indexes", "Queries", "Data", "Atomic", "Devices", "Shards", "Profiling", "."));
 
-    [Fact]
-    public void Redis_names_no_documents_or_devices() => AssertNone(LinesWith("Document|Device", ["Data.Redis"]));
+    [Theory]
+    [InlineData(typeof(Catalog))]
+    [InlineData(typeof(DocumentsModule))]
+    [InlineData(typeof(RedisModule))]
+    public void No_assembly_references_a_feature_or_shows_it_its_internals(Type ofAssembly)
+    {
+        var referenced = ofAssembly.Assembly.GetReferencedAssemblies().Select(assembly => assembly.Name);
+        var friends = ofAssembly.Assembly.GetCustomAttributes<InternalsVisibleToAttribute>().Select(friend => friend.AssemblyName);
+
+        Assert.DoesNotContain(referenced.Concat(friends), name => name is "GossipCluster.Documents" or "GossipCluster.Redis");
+    }
 
     [Fact]
     public void Replicas_requests_and_consensus_name_no_data_type_and_none_of_its_operations()
@@ -58,10 +68,6 @@ public sealed class KernelTests
 
         AssertNone(LinesWith($@"\b(DataType\.|DataValue\.|Operation\.({names})\b)", folders));
     }
-
-    [Fact]
-    public void The_catalog_defines_each_data_type_once() =>
-        Assert.Equal(Enum.GetValues<DataType>(), Catalog.Layouts.Cast<TypeDefinition>().Select(definition => definition.Type).Order());
 
     private static void AssertNone(IEnumerable<string> findings)
     {

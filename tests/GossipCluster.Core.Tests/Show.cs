@@ -1,6 +1,6 @@
 using System.Text;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Core.Tests;
 

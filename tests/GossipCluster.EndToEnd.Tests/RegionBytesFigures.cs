@@ -3,10 +3,10 @@ using System.Globalization;
 using System.Security.Cryptography;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Redis;
 
 namespace GossipCluster.EndToEnd.Tests;
 

@@ -1,10 +1,10 @@
 using System.Runtime.CompilerServices;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Simulation.Tests;
 

@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Redis;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;

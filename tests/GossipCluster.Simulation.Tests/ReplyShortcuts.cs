@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Simulation.Tests;
 

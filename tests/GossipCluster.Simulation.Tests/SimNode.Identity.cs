@@ -20,7 +20,9 @@ internal sealed partial class SimNode
         Forget();
         var deciding = world.Plan.Deciding.GetValueOrDefault();
         var decidingRules = new Decisions.SimDecidingRules(deciding);
-        var features = world.Plan.Replica.Features.With(world.Plan.Buckets ?? decidingRules.Buckets).With(world.Plan.Devices);
+        var features = world.Plan.Replica.Features.With(world.Plan.Buckets ?? decidingRules.Buckets).With(world.Plan.Devices)
+            .With(decidingRules.Sessions)
+            .With(decidingRules.Unique).With(new Queries.IndexRulesOf(world));
         var ofReplicas = world.Plan.Replica with { Features = features };
         var options = world.Plan.Shard with { Replica = world.Plan.Shard.Replica with { Features = features } };
         _context = new ShardContext(Name, 0, 1, options, this, () =>

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
@@ -9,6 +8,7 @@ using GossipCluster.Core.Shards.Feeds;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Simulation.Tests;
 

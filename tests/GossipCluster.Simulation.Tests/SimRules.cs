@@ -1,12 +1,12 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Documents.Indexes;
 using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests;
@@ -29,8 +29,6 @@ internal sealed class SimRules(Simulation world, SimNode node) : ShardRules
         world.Mutant == Mutant.RemoteIsLocal
         ? [[.. list.Regions.SelectMany(region => region.Index()).OrderBy(node => node.Index).Select(node => node.Item)]]
         : base.RegionsFor(self, list);
-
-    public override IndexRules Indexes => world.IndexRules;
 
     public override bool Relays => world.Mutant != Mutant.NoRelay;
 

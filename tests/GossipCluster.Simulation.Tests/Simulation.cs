@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Indexes;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;

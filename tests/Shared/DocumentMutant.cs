@@ -1,7 +1,7 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Core.Data.Types;
 

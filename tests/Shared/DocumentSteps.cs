@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Documents;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Core.Data.Types;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Documents;
+using GossipCluster.Documents.Data;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Core.Data.Types;

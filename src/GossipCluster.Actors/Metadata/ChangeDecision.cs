@@ -3,7 +3,7 @@ using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Metadata;
 

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Metadata;
 
@@ -117,7 +118,7 @@ internal sealed record Schema
     {
         if (!Stored.TryGetValue(name, out var stored)) return this;
         var indexes = new IndexList([.. IndexEntry.Correct(stored, IndexEntries.Values).Take(IndexList.CountMax)]);
-        var unconfirmed = new IndexList([.. indexes.Names.Where(index => IndexList.IsUnique(index) && !IsConfirmed(name, index))]);
+        var unconfirmed = new IndexList([.. indexes.Names.Where(index => IndexDefinition.IsUnique(index) && !IsConfirmed(name, index))]);
         var type = stored with { Properties = stored.Properties with { Indexes = indexes }, UnconfirmedIndexes = unconfirmed };
         var types = Types.SetItem(name, type);
         return this with { Types = types, All = [.. types.Values] };

@@ -1,10 +1,10 @@
 using System.Text;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Metadata;
 

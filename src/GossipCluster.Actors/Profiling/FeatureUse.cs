@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using GossipCluster.Core.Data.Devices;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Actors.Profiling;
 

@@ -53,7 +53,7 @@ internal sealed class RequestRecorder(RequestProfile profile, InputClock clock)
 
     private void Record(in ProfiledRequest request, RequestTimer timer, TimeSpan sentAt, TimeSpan now)
     {
-        var wantsToWait = request.Operation is { Patience.ForChange.Ticks: > 0 };
+        var wantsToWait = request.Operation is ReturningOperation { Patience.ForChange.Ticks: > 0 };
         if (wantsToWait || request is { Source: null, Origin: null }) return;
 
         // One input can answer many requests. Only the time since the previous answer is the work of this one.

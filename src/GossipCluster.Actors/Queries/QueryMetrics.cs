@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using GossipCluster.Actors.Telemetry;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Actors.Queries;
 

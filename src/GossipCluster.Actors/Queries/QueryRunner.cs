@@ -1,8 +1,8 @@
 using System.Diagnostics;
-using GossipCluster.Core.Data.Indexes;
-using GossipCluster.Core.Data.Queries;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Actors.Queries;
 

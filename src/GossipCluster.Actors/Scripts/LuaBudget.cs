@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 using KeraLua;
 using static GossipCluster.Actors.Scripts.LuaApi;
 

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 using static GossipCluster.Actors.Scripts.LuaApi;
 
 namespace GossipCluster.Actors.Scripts;

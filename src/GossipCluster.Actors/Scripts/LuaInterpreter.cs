@@ -1,6 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 using static GossipCluster.Actors.Scripts.LuaApi;
 
 namespace GossipCluster.Actors.Scripts;

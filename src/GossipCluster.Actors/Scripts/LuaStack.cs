@@ -1,10 +1,10 @@
 using System.Diagnostics;
 using System.Text;
 using System.Text.Unicode;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 using KeraLua;
 using static GossipCluster.Actors.Scripts.LuaApi;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Actors.Scripts;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Actors.Scripts;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using GossipCluster.Actors.Telemetry;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Shards;
@@ -27,7 +28,7 @@ internal static class StoreMetrics
     public static void Ended(WriteReply reply, TimeSpan took, WriteCommand command)
     {
         // The client of a blocking command wants it to take long.
-        if (command.Operation is { Patience.ForChange.Ticks: > 0 }) return;
+        if (command.Operation is ReturningOperation { Patience.ForChange.Ticks: > 0 }) return;
         Ended(reply, took, command.Operation is { IsRead: true });
     }
 

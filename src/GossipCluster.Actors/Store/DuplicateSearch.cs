@@ -1,8 +1,8 @@
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Atomic;
 
 namespace GossipCluster.Actors.Store;
 

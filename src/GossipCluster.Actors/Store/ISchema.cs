@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Store;
 
@@ -122,7 +123,7 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
     {
         ArgumentNullException.ThrowIfNull(properties);
         if (properties.Indexes.ConflictWith(DataType) is { } conflict) yield return ("indexes", conflict);
-        else if (!IsAtomic && properties.Indexes.Names.Any(IndexList.IsUnique))
+        else if (!IsAtomic && properties.Indexes.Names.Any(IndexDefinition.IsUnique))
             yield return ("indexes", "can be unique only in an atomic type. Elsewhere, both sides of a split could take the same value");
         if (!IsAtomic) yield break;
         if (DataType == DataType.Limit) yield return ("atomic", "is not for limits, which never decide");

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Actors.Store;
 

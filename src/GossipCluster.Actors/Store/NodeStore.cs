@@ -6,10 +6,10 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Queries;
 using GossipCluster.Actors.Shards;
-using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Shards.Profiling;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Actors.Store;
 
@@ -34,7 +34,7 @@ public sealed class NodeStore : IStore
         _purges = new StorePurges(_shards);
         _offered = new OfferedTypes(schema);
         _queries = new QueryRunner(
-            scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Scans.Begin(reply, scan)), SearchAsync, WriteAsync);
+            scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Find<Surveys>().Begin(reply, scan)), SearchAsync, WriteAsync);
         Sizes = new StoreSizes(() => _shards.AskAllAsync<Sizes>((parts, reply) => parts.Sizes.Begin(reply)), TimeProvider.System);
     }
 
@@ -130,7 +130,7 @@ public sealed class NodeStore : IStore
         _queries.RunAsync(query, read, cancel);
 
     private Task<Findings?> SearchAsync(SearchOrder order, TimeSpan timeout) => _shards.Current is { TakesRequests: true } state
-        ? _shards.AskAsync<Findings>(state, order.Address.Partition, (parts, reply) => parts.Searches.Begin(reply, order, timeout))
+        ? _shards.AskAsync<Findings>(state, order.Address.Partition, (parts, reply) => parts.Find<Searches>().Begin(reply, order, timeout))
         : Task.FromResult<Findings?>(null);
 
     /// <summary>True if there are commands, and the bucket type of each exists and accepts it.</summary>

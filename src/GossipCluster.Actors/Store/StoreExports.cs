@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using GossipCluster.Actors.Shards;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Actors.Store;
 
@@ -21,7 +23,8 @@ internal sealed class StoreExports(RunningShards shards) : IExports
             yield break;
         }
 
-        var asked = AskAsync((shard, reply) => shard.Exports.Begin(reply, replica, known, withDevices));
+        Func<Key, bool>? isRecord = withDevices ? key => DeviceRecords.Includes(key) : null;
+        var asked = AskAsync((shard, reply) => shard.Exports.Begin(reply, replica, known, isRecord));
         try
         {
             while (true)

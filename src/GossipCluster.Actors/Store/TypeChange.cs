@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Store;
 

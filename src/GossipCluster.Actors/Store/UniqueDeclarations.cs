@@ -1,5 +1,5 @@
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Documents.Atomic;
+using GossipCluster.Documents.Atomic;
 
 namespace GossipCluster.Actors.Store;
 

@@ -1,8 +1,8 @@
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Actors.Testing;
 

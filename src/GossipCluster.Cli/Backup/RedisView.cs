@@ -9,8 +9,8 @@ using GossipCluster.Cli.Transfer;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Cli.Backup;
 

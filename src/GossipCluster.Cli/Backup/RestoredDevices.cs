@@ -4,7 +4,7 @@ using System.Net;
 using System.Text.Json;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
-using GossipCluster.Core.Data.Devices;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Cli.Backup;
 

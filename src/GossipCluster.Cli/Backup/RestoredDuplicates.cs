@@ -1,7 +1,8 @@
 using System.Text.Json;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Cli.Backup;
 
@@ -9,7 +10,7 @@ namespace GossipCluster.Cli.Backup;
 internal sealed class RestoredDuplicates(GossipClusterClient node, Action<string> progress)
 {
     /// <summary>True for the properties of a type that has a unique index.</summary>
-    public static bool ArePossibleIn(JsonElement props) => IndexWait.IndexesIn(props).Any(IndexList.IsUnique);
+    public static bool ArePossibleIn(JsonElement props) => IndexWait.IndexesIn(props).Any(IndexDefinition.IsUnique);
 
     /// <summary>Looks in one bucket, or without one in all buckets of the type.</summary>
     public async Task ReportAsync(string type, string? bucket, CancellationToken cancel)

@@ -1,7 +1,7 @@
 using System.Text;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Cli.Transfer;
 

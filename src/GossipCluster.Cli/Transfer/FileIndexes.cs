@@ -1,8 +1,8 @@
 using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Client;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Cli.Transfer;
 
@@ -21,6 +21,8 @@ internal sealed class FileIndexes
     {
         if (key.Indexes is not { } named) return;
 
+        // The check asks the data type whether it has members.
+        Core.Modules.Catalog.Register(new Documents.DocumentsModule());
         var all = new IndexList([.. named.Union(type.Indexes ?? [], StringComparer.Ordinal)]);
         if (Enum.TryParse<DataType>(type.Datatype, ignoreCase: true, out var datatype) && all.ConflictWith(datatype) is { } conflict)
             throw new InvalidDataException($"indexes {conflict}.");

@@ -2,8 +2,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Redis;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Streams;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Streams;
 
 namespace GossipCluster.Cli.Transfer;
 

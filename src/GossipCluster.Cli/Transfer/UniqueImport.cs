@@ -4,7 +4,8 @@ using System.Text.Json.Nodes;
 using GossipCluster.Cli.Transfer.Files;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Cli.Transfer;
 
@@ -26,7 +27,7 @@ internal sealed class UniqueImport(GossipClusterClient node, RetryTimes times, T
     public async Task CheckAsync(
         ImportFile file, IAsyncEnumerable<ImportKey> keys, IEnumerable<(string Type, string Index)> indexes, CancellationToken cancel)
     {
-        var unique = indexes.Where(one => IndexList.IsUnique(one.Index))
+        var unique = indexes.Where(one => IndexDefinition.IsUnique(one.Index))
             .ToLookup(one => one.Type, one => new UniqueValues(one.Index), StringComparer.Ordinal);
         if (unique.Count == 0) return;
 

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using GossipCluster.Cli.DataTypes;
 using GossipCluster.Cli.Transfer.Files;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Cli.Transfer;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using GossipCluster.Client;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Cli.Writing;
 

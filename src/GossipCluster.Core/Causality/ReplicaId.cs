@@ -43,7 +43,7 @@ public readonly record struct ReplicaId(NodeName Node, ulong Generation) : IComp
     public static bool operator >=(ReplicaId left, ReplicaId right) => left.CompareTo(right) >= 0;
 
     /// <summary>Writes the length of the name (1 byte), the name in ASCII and the generation (8 bytes).</summary>
-    internal void Write(WireWriter writer)
+    public void Write(WireWriter writer)
     {
         var text = Node.Text;
         writer.WriteByte((byte)text.Length);
@@ -53,7 +53,8 @@ public readonly record struct ReplicaId(NodeName Node, ulong Generation) : IComp
         writer.WriteUInt64(Generation);
     }
 
-    internal static ReplicaId Read(ref WireReader reader)
+    /// <summary>Reads the binary form. The result is void if the reader has failed.</summary>
+    public static ReplicaId Read(ref WireReader reader)
     {
         var name = reader.ReadBytes(reader.ReadByte());
         var generation = reader.ReadUInt64();

@@ -214,7 +214,7 @@ internal sealed class Shard
     }
 
     /// <summary>Returns sums for metrics.</summary>
-    public ShardCounts Count() => Parts.Divergence.Count() with
+    public ShardCounts Count() => _shard.Parts.Aggregate(Parts.Divergence.Count(), (counts, part) => part.AddTo(counts)) with
     {
         Woken = Parts.Decisions.WokenCount,
         Requests = _shard.RequestCount,

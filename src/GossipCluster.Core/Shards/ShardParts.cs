@@ -1,3 +1,4 @@
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Atomic;
 using GossipCluster.Core.Shards.Consensus;
@@ -7,7 +8,6 @@ using GossipCluster.Core.Shards.Limits;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Purging;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Shards.Upkeep;
@@ -19,8 +19,12 @@ namespace GossipCluster.Core.Shards;
 /// <summary>Creates the parts of a shard in their order (see <see cref="ShardPart"/>), and names those that its owner calls.</summary>
 internal sealed class ShardParts
 {
+    private readonly List<ShardPart> _all;
+
     public ShardParts(ShardContext shard, IAuditJournal journal, DecidingRules deciding, VoterRules voters)
     {
+        _all = shard.Parts;
+        var modules = Catalog.Modules;
         var latency = new LatencyEstimate();
         var hintRoom = new HintRoom(shard);
         var droppedIds = new DroppedIds();
@@ -47,8 +51,7 @@ internal sealed class ShardParts
         var tenures = Add(new Tenures(shard, census, voting));
         Escrow = Add(new Escrow(shard, Replicas, tenures, relay));
         var ballots = Add(new BallotCensus(shard, Replicas, census, deciding));
-        var indexes = Add(new IndexBuilder(shard, Replicas, Work));
-        var buckets = new BucketDrafter(shard, Room, indexes);
+        var buckets = new BucketDrafter(shard, Room, [.. modules.Select(module => module.AddParts(shard, Replicas, Work))]);
         var consensusParts = new ConsensusParts(shard, deciding, Running, ballots, voting, Syncs, regionWaits, Room, buckets);
         Decisions = Add(new Decisions(consensusParts, Replicas));
         var barriers = Add(new ReadBarriers(shard, latency));
@@ -71,11 +74,6 @@ internal sealed class ShardParts
         Add(new ReadAnswers(shard, Replicas, Work));
         Listing = Add(new Listing(shard, Replicas, Work, inquiries));
 
-        Add(new IndexAnswers(shard, Replicas, indexes));
-        Scans = Add(new Surveys(Add(new IndexScans(shard, Replicas))));
-        Add(new SearchAnswers(shard, Replicas, indexes, Work));
-        Searches = Add(new Searches(shard));
-
         FeedSources = Add(new FeedSources(shard, Replicas, Work));
         Subscriptions = Add(new FeedSubscriptions(shard, Replicas));
 
@@ -86,7 +84,7 @@ internal sealed class ShardParts
         var oldSlots = Add(new OldSlots(shard, Replicas, ballots));
         Purges = Add(new Purges(shard, Replicas, Work, oldSlots, Add(new Rewrites(shard, Work, Requests))));
         Snapshots = new Snapshots(Replicas);
-        Sizes = new SizeSurveys(shard, Replicas, Work);
+        Sizes = new SizeSurveys(shard, Replicas, Work, () => [.. modules.Select(module => module.NewSurvey())]);
 
         Invariants = Add(new InvariantChecks(shard, Replicas, journal));
         Audits = Add(new Audits(shard, Replicas, Work, Invariants, journal));
@@ -136,10 +134,6 @@ internal sealed class ShardParts
 
     public Listing Listing { get; }
 
-    public Surveys Scans { get; }
-
-    public Searches Searches { get; }
-
     public FeedSources FeedSources { get; }
 
     public FeedSubscriptions Subscriptions { get; }
@@ -161,4 +155,9 @@ internal sealed class ShardParts
     public Divergence Divergence { get; }
 
     public Decisions Decisions { get; }
+
+    /// <summary>A part that a module has added.</summary>
+    public T Find<T>()
+        where T : ShardPart =>
+        (T?)_all.Find(part => part is T) ?? throw new InvalidOperationException($"No module has added {typeof(T).Name} to the shard.");
 }

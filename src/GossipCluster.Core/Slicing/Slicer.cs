@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Slicing;
 /// The work is an async method that returns <see cref="Sliced"/> and awaits <see cref="Visit"/> as it goes. When a slice is full, the method returns to its
 /// caller, and continues at the next <see cref="RunSlice"/>. No other thread is involved. Work that fits into one slice never pauses.
 /// </remarks>
-internal sealed class Slicer(int sliceBytes)
+public sealed class Slicer(int sliceBytes)
 {
     /// <summary>The fixed cost of finding a key or an element, expressed in bytes of items.</summary>
     public const int LookupBytes = 64;
@@ -22,13 +22,14 @@ internal sealed class Slicer(int sliceBytes)
     private long _bytes;
     private Action? _rest;
 
+    /// <summary>The work after which it pauses.</summary>
     public int SliceBytes => sliceBytes;
 
     /// <summary>True if the work has more slices.</summary>
-    public bool IsPaused => _rest is not null;
+    internal bool IsPaused => _rest is not null;
 
     /// <summary>Discards paused work, and gives the next work a first slice of this size.</summary>
-    public Slicer Reset(long firstSliceBytes = 0)
+    internal Slicer Reset(long firstSliceBytes = 0)
     {
         (_bytes, _rest) = (Math.Min(0, sliceBytes - firstSliceBytes), null);
         return this;
@@ -43,10 +44,10 @@ internal sealed class Slicer(int sliceBytes)
     }
 
     /// <summary>Ends the slice when it is awaited.</summary>
-    public Pause EndSlice() => new(this);
+    internal Pause EndSlice() => new(this);
 
     /// <summary>Runs the next slice of paused work. Returns true if there are more.</summary>
-    public bool RunSlice()
+    internal bool RunSlice()
     {
         (var rest, _rest) = (_rest, null);
         rest?.Invoke();
@@ -93,15 +94,19 @@ internal sealed class Slicer(int sliceBytes)
     }
 
     /// <summary>A point where work may pause. It must be awaited at once.</summary>
-    internal readonly struct Pause(Slicer? full) : INotifyCompletion
+    public readonly struct Pause(Slicer? full) : INotifyCompletion
     {
+        /// <summary>True if the slice has room, so that the work goes on at once.</summary>
         public bool IsCompleted => full is null;
 
+        /// <summary>For <c>await</c>.</summary>
         public Pause GetAwaiter() => this;
 
+        /// <inheritdoc/>
         public void OnCompleted(Action continuation) => full!._rest = continuation;
 
 #pragma warning disable CA1822 // The compiler needs an instance method.
+        /// <summary>Ends an <c>await</c>.</summary>
         public void GetResult()
 #pragma warning restore CA1822
         {

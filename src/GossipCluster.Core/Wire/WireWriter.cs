@@ -37,7 +37,7 @@ public sealed class WireWriter : IBufferWriter<byte>
     public void Clear() => _length = 0;
 
     /// <summary>Discards the bytes that were written after the writer had this <see cref="Length"/>.</summary>
-    internal void Truncate(int length) => _length = length;
+    public void Truncate(int length) => _length = length;
 
     /// <summary>Discards the written bytes, and the buffer if it is large or from a pool. For a writer that is not needed soon.</summary>
     public void Release()

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Documents.Indexes;
 using GossipCluster.Node.Http.Schema;
 
 namespace GossipCluster.Node.Embedding;

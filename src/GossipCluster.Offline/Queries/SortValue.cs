@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using GossipCluster.Client.Queries;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Offline.Queries;
 

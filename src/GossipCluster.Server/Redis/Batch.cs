@@ -1,8 +1,8 @@
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Redis.Tracking;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

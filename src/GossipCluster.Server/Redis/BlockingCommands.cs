@@ -1,7 +1,7 @@
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Node.Http.Data;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Node.Settings;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 

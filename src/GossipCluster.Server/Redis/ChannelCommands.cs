@@ -1,9 +1,9 @@
 using System.Globalization;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Redis.Notifications;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 

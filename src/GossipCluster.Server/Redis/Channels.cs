@@ -1,6 +1,6 @@
 using GossipCluster.Actors.Links;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Wire;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Redis.Tracking;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 

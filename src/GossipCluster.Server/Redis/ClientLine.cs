@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Redis.Tracking;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

@@ -42,7 +42,7 @@ internal sealed class CommandInput(PipeReader pipe, RedisMemory memory, TimeProv
     public void Take(in ReadResult read) => (_arrived, HasEnded, _next) = (read.Buffer, read.IsCompleted, null);
 
     /// <summary>The next command; null if it has not arrived. It has no words if there was no memory for them.</summary>
-    /// <exception cref="Core.Data.Redis.RedisCommandException">See <see cref="RespReader.Read"/>.</exception>
+    /// <exception cref="GossipCluster.Redis.RedisCommandException">See <see cref="RespReader.Read"/>.</exception>
     public ReadOnlyMemory<byte>[]? Next(int bytesMax)
     {
         if (_next is not null) return null;

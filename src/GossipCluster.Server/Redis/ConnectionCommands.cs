@@ -1,9 +1,9 @@
 using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Redis.Tracking;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 
@@ -117,7 +117,7 @@ internal static class ConnectionCommands
 
     private static RedisReply Select(RedisConnection client, Arguments args)
     {
-        client.Select(Core.Data.Redis.Atomic.DatabaseNumbers.Read(args, client.DatabaseCount));
+        client.Select(GossipCluster.Redis.Atomic.DatabaseNumbers.Read(args, client.DatabaseCount));
         return Ok;
     }
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Settings;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

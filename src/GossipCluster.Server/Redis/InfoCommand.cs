@@ -6,9 +6,9 @@ using System.Text;
 using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Http.Overview;
 using GossipCluster.Node.Security;
+using GossipCluster.Redis;
 using static System.FormattableString;
 
 namespace GossipCluster.Node.Redis;

@@ -1,10 +1,10 @@
 using System.Collections.Frozen;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Redis.Tracking;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Node.Redis;
 

@@ -1,5 +1,5 @@
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

@@ -5,12 +5,12 @@ using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Settings;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Notifications;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Notifications;
 
 namespace GossipCluster.Node.Redis;
 

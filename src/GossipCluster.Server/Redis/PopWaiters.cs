@@ -2,8 +2,8 @@ using System.Threading.Channels;
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

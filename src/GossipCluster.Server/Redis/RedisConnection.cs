@@ -4,10 +4,10 @@ using System.Net;
 using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Redis.Tracking;
 using GossipCluster.Node.Security;
+using GossipCluster.Redis;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 
@@ -50,7 +50,7 @@ internal static class RedisLimits
     public const int PatternsMax = 1000;
 
     /// <summary>There are so many plain databases, and after them as many atomic ones.</summary>
-    public const int Databases = Core.Data.Redis.Atomic.DatabaseNumbers.FirstAtomic;
+    public const int Databases = GossipCluster.Redis.Atomic.DatabaseNumbers.FirstAtomic;
 
     /// <summary>The names in one COMMAND INFO.</summary>
     public const int DescriptionsMax = 1000;

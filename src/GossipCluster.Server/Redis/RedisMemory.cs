@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Http.Data;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

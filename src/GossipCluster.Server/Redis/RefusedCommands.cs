@@ -1,5 +1,5 @@
 using System.Collections.Frozen;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

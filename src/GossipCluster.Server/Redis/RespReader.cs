@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Wire;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

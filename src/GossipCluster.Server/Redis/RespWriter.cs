@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

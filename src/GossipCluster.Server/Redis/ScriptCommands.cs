@@ -1,8 +1,8 @@
 using GossipCluster.Actors.Scripts;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis;
 

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using System.Globalization;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

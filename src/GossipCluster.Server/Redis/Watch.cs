@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis;
 

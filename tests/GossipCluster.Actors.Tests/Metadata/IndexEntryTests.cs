@@ -2,7 +2,7 @@ using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 using static GossipCluster.Actors.Tests.Metadata.TwoMembers;
 
 namespace GossipCluster.Actors.Tests.Metadata;

@@ -1,6 +1,6 @@
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Tests.Metadata;
 

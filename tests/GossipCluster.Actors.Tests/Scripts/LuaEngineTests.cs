@@ -1,7 +1,7 @@
 using System.Text;
 using GossipCluster.Actors.Scripts;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Actors.Tests.Scripts;
 

@@ -1,9 +1,9 @@
 using GossipCluster.Actors.Scripts;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Actors.Tests.Scripts;
 

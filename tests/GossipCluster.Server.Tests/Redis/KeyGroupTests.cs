@@ -1,9 +1,9 @@
 using System.Text;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Node.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Tests.Redis;
 

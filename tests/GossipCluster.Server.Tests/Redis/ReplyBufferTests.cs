@@ -1,7 +1,7 @@
 using System.IO.Pipelines;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Redis;
+using GossipCluster.Redis;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Time.Testing;
 

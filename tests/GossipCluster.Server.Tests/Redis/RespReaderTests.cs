@@ -1,9 +1,9 @@
 using System.Buffers;
 using System.Text;
 using CsCheck;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Tests.Redis;
 

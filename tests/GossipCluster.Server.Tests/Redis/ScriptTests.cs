@@ -1,8 +1,8 @@
 using System.Text;
 using GossipCluster.Actors.Scripts;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Tests.Redis;
 

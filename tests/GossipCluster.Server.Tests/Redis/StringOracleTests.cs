@@ -1,7 +1,7 @@
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Tests.Redis;
 

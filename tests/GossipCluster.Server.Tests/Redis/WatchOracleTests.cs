@@ -1,7 +1,7 @@
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Redis;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Node.Tests.Redis;
 

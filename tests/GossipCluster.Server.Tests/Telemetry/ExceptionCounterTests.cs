@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
 using GossipCluster.Node.Http;
-using GossipCluster.Node.Http.Server;
+using GossipCluster.Node.Tests.Http;
 using GossipCluster.Node.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -9,7 +9,7 @@ namespace GossipCluster.Node.Tests.Telemetry;
 /// <summary>What the runtime's handler for thrown exceptions meets when the heap is full, in a process with the services of a node.</summary>
 public sealed class ExceptionCounterTests
 {
-    public ExceptionCounterTests() => new ServiceCollection().AddGossipClusterHttp(new HttpOptions());
+    public ExceptionCounterTests() => new ServiceCollection().AddGossipClusterHttp(MemoryNode.Options);
 
     [Fact]
     public void An_exception_is_counted_once_however_many_nodes_start()

@@ -1,7 +1,7 @@
 using System.Text;
-using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Redis.Streams;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Operations;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Simulation.Tests.Atomic;
 

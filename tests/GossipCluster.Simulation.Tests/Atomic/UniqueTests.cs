@@ -1,8 +1,8 @@
-using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Atomic;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;
 using static GossipCluster.Core.Data.Types.DocumentSteps;

@@ -1,8 +1,8 @@
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Simulation.Tests.Checks;
 

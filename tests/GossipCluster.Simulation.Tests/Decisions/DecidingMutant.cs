@@ -3,6 +3,8 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Consensus;
+using GossipCluster.Documents.Atomic;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
@@ -165,14 +167,22 @@ internal sealed class SimDecidingRules(DecidingMutant mutant) : DecidingRules
     {
         RollsBack = mutant != DecidingMutant.NoRollBack,
         FindsReceipts = mutant != DecidingMutant.NoReceipts,
+        SwapsNames = mutant != DecidingMutant.OneAlias,
+        ExportsWaitForCut = mutant != DecidingMutant.ExportsAtOnce,
+    };
+
+    public SessionRules Sessions { get; } = new()
+    {
         FencesEarlierAttempts = mutant != DecidingMutant.LateAttemptRuns,
         SkipsMovesOfAbsentNodes = mutant != DecidingMutant.MovesForDeadNodes,
+    };
+
+    public UniqueRules Unique { get; } = new()
+    {
         CountsInDrafts = mutant != DecidingMutant.DurableCounter,
         FindsDraftedValues = mutant != DecidingMutant.DurableValuesOnly,
         WaitsForIndex = mutant != DecidingMutant.UnbuiltIndex,
         DeletesExpiredHolders = mutant != DecidingMutant.ExpiredHolderStays,
-        SwapsNames = mutant != DecidingMutant.OneAlias,
-        ExportsWaitForCut = mutant != DecidingMutant.ExportsAtOnce,
     };
 
     public override bool DeletesExpired => mutant != DecidingMutant.ExpiredStays;

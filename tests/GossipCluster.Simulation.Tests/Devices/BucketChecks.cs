@@ -1,8 +1,8 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Simulation.Tests.Decisions;
 using static GossipCluster.Simulation.Tests.Devices.OfflinePromises;
 

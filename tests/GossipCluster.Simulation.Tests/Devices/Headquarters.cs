@@ -1,9 +1,9 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Simulation.Tests.Devices;
 

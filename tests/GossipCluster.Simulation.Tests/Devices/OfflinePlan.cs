@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Transactions;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Simulation.Tests.Devices;

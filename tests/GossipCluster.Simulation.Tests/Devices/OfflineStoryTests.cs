@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Offline;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Simulation.Tests.Checks;

@@ -1,5 +1,5 @@
 using GossipCluster.Client;
-using GossipCluster.Core.Data.Devices;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Offline;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;

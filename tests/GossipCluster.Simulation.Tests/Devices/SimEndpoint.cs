@@ -1,9 +1,9 @@
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Simulation.Tests.Devices.OfflinePromises;
 using Protocol = GossipCluster.Offline.Protocol;
 

@@ -1,10 +1,10 @@
 using System.Collections.ObjectModel;
 using System.Text;
 using System.Text.Json;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using Protocol = GossipCluster.Offline.Protocol;
 

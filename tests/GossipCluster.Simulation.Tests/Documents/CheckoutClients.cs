@@ -1,13 +1,14 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Documents;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;
 using GossipCluster.Simulation.Tests.Queries;

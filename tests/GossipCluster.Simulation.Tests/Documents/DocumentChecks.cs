@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Documents;

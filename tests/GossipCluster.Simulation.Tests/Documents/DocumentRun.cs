@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 using GossipCluster.Simulation.Tests.Queries;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 

@@ -1,10 +1,10 @@
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Data;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Simulation.Tests.Decisions;
 using static GossipCluster.Core.Data.Types.DocumentSteps;

@@ -1,10 +1,10 @@
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 
@@ -30,7 +30,7 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
         switch (_page.Next(world.Now - _startedAt))
         {
             case QueryStep.Scan scan:
-                at.Do(shard => shard.Parts.Scans.Begin(new Later<ScanResult>(world, Scanned), scan));
+                at.Do(shard => shard.Parts.Find<Surveys>().Begin(new Later<ScanResult>(world, Scanned), scan));
                 break;
             case QueryStep.Read read:
                 ReadAll(read.Commands);
@@ -87,7 +87,7 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
     {
         SortedDictionary<int, Findings> results = [];
         foreach (var (place, order) in step.Orders.Index())
-            at.Do(shard => shard.Parts.Searches.Begin(new Later<Findings>(world, found => Receive(place, found)), order, step.Timeout));
+            at.Do(shard => shard.Parts.Find<Searches>().Begin(new Later<Findings>(world, found => Receive(place, found)), order, step.Timeout));
 
         void Receive(int place, Findings findings)
         {

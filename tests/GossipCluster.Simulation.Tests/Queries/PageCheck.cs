@@ -1,8 +1,8 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Queries;

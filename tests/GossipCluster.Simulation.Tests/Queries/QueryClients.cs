@@ -1,7 +1,8 @@
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Queries;

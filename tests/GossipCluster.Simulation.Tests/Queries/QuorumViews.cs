@@ -2,7 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 

@@ -1,11 +1,11 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 
@@ -37,7 +37,7 @@ internal sealed record Screen(ScreenKind Kind, int X, int Y, bool IsDescending)
     public Query QueryOf(Key bucket, ReadQuorum quorum)
     {
         var filter = Kind == ScreenKind.Range ? QueryFilter.OfRange("/a", new QueryBound($"{X}"), to: null) : null;
-        var search = new Core.Data.Queries.Search { IsDescending = IsDescending, Defaults = """{"/b":1}""" };
+        var search = new GossipCluster.Documents.Queries.Search { IsDescending = IsDescending, Defaults = """{"/b":1}""" };
         search = Kind switch
         {
             ScreenKind.Range => filter!.Narrow(search),

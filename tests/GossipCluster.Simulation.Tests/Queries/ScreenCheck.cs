@@ -1,9 +1,9 @@
 using System.Text;
-using GossipCluster.Core.Data.Documents;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Queries;

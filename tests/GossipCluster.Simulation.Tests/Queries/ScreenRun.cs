@@ -1,7 +1,7 @@
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Simulation.Tests.Checks;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 

@@ -1,10 +1,10 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Documents;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 

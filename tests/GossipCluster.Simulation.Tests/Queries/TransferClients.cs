@@ -1,12 +1,13 @@
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Queries;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Simulation.Tests.Checks;
 using GossipCluster.Simulation.Tests.Decisions;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
@@ -21,7 +22,7 @@ internal sealed class TransferClients(Random random, QueryMutant mutant = QueryM
     private static readonly Key Bucket = Key.OfAtomicBucket("bank", "b");
     private static readonly IndexList Indexes = new(["(/kind,/balance)"]);
 
-    private static readonly Core.Data.Queries.Search[] Searches =
+    private static readonly GossipCluster.Documents.Queries.Search[] Searches =
     [
         new() { Where = """{"/kind":{"in":["account","transfer"]}}""", Order = "/balance", Defaults = """{"/balance":0}""" },
         new() { Where = """{"/kind":"transfer"}""", Counts = true },
@@ -95,7 +96,7 @@ internal sealed class TransferClients(Random random, QueryMutant mutant = QueryM
         return balances.OrderBy(row => row.Balance).ThenBy(row => row.Name, StringComparer.Ordinal).SequenceEqual(rows);
     }
 
-    private ClientQuery? Ask(Simulation world, Core.Data.Queries.Search search)
+    private ClientQuery? Ask(Simulation world, GossipCluster.Documents.Queries.Search search)
     {
         if (AnyNode(world) is not { } node) return null;
 
@@ -122,7 +123,7 @@ internal sealed class TransferClients(Random random, QueryMutant mutant = QueryM
     private SimNode? AnyNode(Simulation world) =>
         world.Nodes[random.Next(world.Nodes.Count)] is { IsAlive: true, KnowsTypes: true } node ? node : null;
 
-    private sealed record Answer(Core.Data.Queries.Search Search, List<Transfer> Acknowledged, int SentCount, QueryReply.Page Page);
+    private sealed record Answer(GossipCluster.Documents.Queries.Search Search, List<Transfer> Acknowledged, int SentCount, QueryReply.Page Page);
 
     private sealed record Transfer(string Name, string From, string To) : IReply<WriteReply>
     {

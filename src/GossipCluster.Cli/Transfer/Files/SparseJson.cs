@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Cli.DataTypes;
-using GossipCluster.Core.Data.Redis.Bitmaps;
+using GossipCluster.Redis.Bitmaps;
 
 namespace GossipCluster.Cli.Transfer.Files;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
-using GossipCluster.Core.Data.Redis.Streams;
+using GossipCluster.Redis.Streams;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;

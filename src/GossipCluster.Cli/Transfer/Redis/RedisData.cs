@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Redis.Streams;
+using GossipCluster.Redis.Streams;
 
 namespace GossipCluster.Cli.Transfer.Redis;
 

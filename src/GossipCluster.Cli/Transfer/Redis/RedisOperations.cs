@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
-using GossipCluster.Core.Data.Redis.Bitmaps;
+using GossipCluster.Redis.Bitmaps;
 
 namespace GossipCluster.Cli.Transfer.Redis;
 

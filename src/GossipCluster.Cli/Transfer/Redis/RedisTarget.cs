@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Commands.Security;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Bitmaps;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Bitmaps;
 using StackExchange.Redis;
 
 namespace GossipCluster.Cli.Transfer.Redis;

@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Redis.Streams;
+using GossipCluster.Redis.Streams;
 using StackExchange.Redis;
-using StreamEntry = GossipCluster.Core.Data.Redis.Streams.StreamEntry;
+using StreamEntry = GossipCluster.Redis.Streams.StreamEntry;
 
 namespace GossipCluster.Cli.Transfer.Redis;
 

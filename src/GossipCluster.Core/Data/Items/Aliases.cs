@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Items;
 ///   key b: alias a                    the home of a
 /// </code>
 /// </remarks>
-internal static class Aliases
+public static class Aliases
 {
     /// <summary>The key as clients see it.</summary>
     public static Key NameOf(Key key, ItemTree tree)
@@ -20,25 +20,25 @@ internal static class Aliases
     }
 
     /// <summary>The key that has the value of a name. It is the last one of the name's cycle.</summary>
-    public static Key HomeOf(Key name, Func<Key, ItemTree> treeOf) =>
+    internal static Key HomeOf(Key name, Func<Key, ItemTree> treeOf) =>
         NameOf(name, treeOf(name)) == name ? name : CycleOf(name, treeOf).Last();
 
     /// <summary>A key, the key that its alias names, and so on. A replica that lacks changes may have only a part of the cycle.</summary>
-    public static IEnumerable<Key> CycleOf(Key first, Func<Key, ItemTree> treeOf)
+    internal static IEnumerable<Key> CycleOf(Key first, Func<Key, ItemTree> treeOf)
     {
         HashSet<Key> seen = [];
         for (var key = first; seen.Add(key); key = NameOf(key, treeOf(key))) yield return key;
     }
 
     /// <summary>True if a key has an alias and nothing else.</summary>
-    public static bool IsAllOf(ItemTree tree)
+    internal static bool IsAllOf(ItemTree tree)
     {
         var items = tree.GetEnumerator();
         return items.MoveNext() && ItemPath.IsAlias(items.Current.Path);
     }
 
     /// <summary>Adds to a delta what gives a key a name.</summary>
-    public static void Stage(DeltaBuilder delta, Key key, ItemTree tree, Key name)
+    internal static void Stage(DeltaBuilder delta, Key key, ItemTree tree, Key name)
     {
         byte[] path = [tree.IsEmpty ? ItemPath.RootOf(DataType.Map, canExpire: true) : tree.RootByte, ItemPath.Alias];
         foreach (ref readonly var alias in tree.At(path)) delta.Supersede(alias.Slot, alias.Counter);

@@ -10,14 +10,14 @@ namespace GossipCluster.Core.Data.Items;
 /// </code>
 /// An item belongs to the cover that names it and ends last. An item that no cover names keeps its own time, or does not expire.
 /// </remarks>
-internal sealed class Covers
+public sealed class Covers
 {
     private readonly List<(Lifespan Lifespan, long End, DotSet Dots)> _latestFirst = [];
 
     /// <param name="items">The covers of the key.</param>
     /// <param name="table">Knows the present names of their dots.</param>
     /// <param name="notes">Knows when the key exists.</param>
-    public Covers(ItemTree.Enumerator items, ReplicaTable table, KeyNotes notes)
+    internal Covers(ItemTree.Enumerator items, ReplicaTable table, KeyNotes notes)
     {
         var (running, ended) = (new DotSet.Builder(), new DotSet.Builder());
         foreach (ref readonly var cover in items)
@@ -35,16 +35,16 @@ internal sealed class Covers
     }
 
     /// <summary>The dots of the covers that have not ended.</summary>
-    public DotSet Running { get; }
+    internal DotSet Running { get; }
 
     /// <summary>The dots that only ended covers name.</summary>
-    public DotSet Expired { get; }
+    internal DotSet Expired { get; }
 
     /// <summary>When the first of the running covers ends.</summary>
     public long NextEnd { get; } = Lifespan.Never;
 
     /// <summary>The lifespan of an item; null if no cover names it.</summary>
-    public Lifespan? Of(Dot item)
+    internal Lifespan? Of(Dot item)
     {
         foreach (var (lifespan, _, dots) in _latestFirst)
         {

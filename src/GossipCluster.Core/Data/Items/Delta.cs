@@ -21,7 +21,7 @@ public sealed class Delta : LoggedDelta
     internal const byte Version = 1;
 
     /// <summary>What a range of superseded dots counts for the size of a slice.</summary>
-    internal const int RangeBytes = 8;
+    public const int RangeBytes = 8;
 
     private const int FewItemsMax = 64;
 
@@ -55,13 +55,16 @@ public sealed class Delta : LoggedDelta
     internal override int BodyBytes => Raw.Length - _itemsOffset;
 
     /// <summary>The number of groups and of added items. Of many items, each run in the order of their paths counts as one.</summary>
-    internal int PlaceCount => Groups.Count + (ItemCount <= FewItemsMax ? ItemCount : CountRuns());
+    public int PlaceCount => Groups.Count + (ItemCount <= FewItemsMax ? ItemCount : CountRuns());
 
-    internal int WriterSlot => Slots[0];
+    /// <summary>The slot of the replica id that has made it.</summary>
+    public int WriterSlot => Slots[0];
 
-    internal ItemReader Items => new(Raw, _itemsOffset, ItemCount);
+    /// <summary>The items that it adds.</summary>
+    public ItemReader Items => new(Raw, _itemsOffset, ItemCount);
 
-    internal GroupReader Groups => new(Raw, _groupsOffset);
+    /// <summary>The dots that it supersedes, in one group for each place.</summary>
+    public GroupReader Groups => new(Raw, _groupsOffset);
 
     /// <summary>The superseded dots of all groups, under the names that the delta uses.</summary>
     internal IEnumerable<SlotRange> Superseded()
@@ -152,15 +155,18 @@ public sealed class Delta : LoggedDelta
     }
 
     /// <summary>Enumerates the added items. The bytes have been checked.</summary>
-    internal struct ItemReader(byte[] bytes, int offset, int count)
+    public struct ItemReader(byte[] bytes, int offset, int count)
     {
         private int _offset = offset;
         private int _left = count;
 
+        /// <summary>The path of the current item.</summary>
         public ReadOnlyMemory<byte> Path { get; private set; }
 
+        /// <summary>The payload of the current item.</summary>
         public ReadOnlyMemory<byte> Payload { get; private set; }
 
+        /// <summary>Goes to the next item. Returns false after the last one.</summary>
         public bool MoveNext()
         {
             if (_left-- <= 0) return false;
@@ -171,28 +177,30 @@ public sealed class Delta : LoggedDelta
     }
 
     /// <summary>Enumerates the groups of superseded dots, and the runs of each group.</summary>
-    internal struct GroupReader
+    public struct GroupReader
     {
         private readonly byte[] _bytes;
         private int _offset;
         private int _groups;
         private int _runs;
 
-        public GroupReader(byte[] bytes, int offset)
+        internal GroupReader(byte[] bytes, int offset)
         {
             (_bytes, _offset) = (bytes, offset);
             Count = _groups = (int)Varint();
         }
 
         /// <summary>The number of groups.</summary>
-        public int Count { get; }
+        internal int Count { get; }
 
+        /// <summary>True if the current group also covers the items below its path.</summary>
         public bool IsBelow { get; private set; }
 
+        /// <summary>The place of the current group.</summary>
         public readonly ReadOnlySpan<byte> Path => PathMemory.Span;
 
         /// <summary>The path, in the memory of the delta.</summary>
-        public ReadOnlyMemory<byte> PathMemory { get; private set; }
+        internal ReadOnlyMemory<byte> PathMemory { get; private set; }
 
         /// <summary>Moves to the next group. All runs of the current group must have been read.</summary>
         public bool MoveNext()

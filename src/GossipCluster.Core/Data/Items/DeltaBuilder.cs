@@ -6,7 +6,7 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>Builds deltas. Reuses its buffers, so one instance is for one thread at a time.</summary>
-internal sealed class DeltaBuilder(ReplicaTable table)
+public sealed class DeltaBuilder(ReplicaTable table)
 {
     private const int KeptDotsMax = 1024;
     private const int BulkItemsMin = 64;
@@ -21,28 +21,30 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     private int _groupCount;
     private int _bytesMax;
 
+    /// <summary>True if it neither adds nor supersedes anything so far.</summary>
     public bool IsEmpty => _itemCount == 0 && _groupCount == 0;
 
     /// <summary>True if items were added.</summary>
-    public bool HasItems => _itemCount > 0;
+    internal bool HasItems => _itemCount > 0;
 
     /// <summary>How many items were added. They get the first dots of the delta.</summary>
-    public int ItemCount => _itemCount;
+    internal int ItemCount => _itemCount;
 
     /// <summary>True if the delta has exceeded its limit. It then takes no more items, and must not be built.</summary>
-    public bool IsTooLarge => ByteCount > _bytesMax;
+    internal bool IsTooLarge => ByteCount > _bytesMax;
 
     /// <summary>The size of the items and groups so far.</summary>
-    public int ByteCount => _items.Length + _groups.Length;
+    internal int ByteCount => _items.Length + _groups.Length;
 
     /// <summary>The size of the added items.</summary>
-    public int ItemByteCount => _items.Length;
+    internal int ItemByteCount => _items.Length;
 
     /// <summary>True if many superseded items should share one group, although each replica must then search the key for them.</summary>
     /// <remarks>A group for each item repeats its path, which can be as large as the item. Sharing keeps the delta small.</remarks>
     public static bool IsBulk(int count, long pathBytes, long keyBytes) =>
         count >= BulkItemsMin && pathBytes * SearchedPerPathByte >= keyBytes;
 
+    /// <summary>Forgets the previous delta, and begins one of the replica id in this slot.</summary>
     public void Start(int writerSlot, int bytesMax = int.MaxValue)
     {
         _bytesMax = bytesMax;
@@ -55,7 +57,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     }
 
     /// <summary>Gives back the memory of a large delta.</summary>
-    public void Release()
+    internal void Release()
     {
         _items.Release();
         _groups.Release();
@@ -77,10 +79,10 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     public void Supersede(int slot, long counter) => _dots.Add((_ids.IndexOf(slot), counter));
 
     /// <summary>True if dots were added since the last group.</summary>
-    public bool HasGroup => _dots.Count > 0;
+    internal bool HasGroup => _dots.Count > 0;
 
     /// <summary>Discards the dots added since the last group.</summary>
-    public void ForgetGroup() => _dots.Clear();
+    internal void ForgetGroup() => _dots.Clear();
 
     /// <summary>Like <see cref="EndGroup(ReadOnlySpan{byte}, bool)"/>, for a group that may be large. The path must not change until the work has ended.</summary>
     public async Sliced<int> EndGroup(ReadOnlyMemory<byte> path, bool isBelow, Slicer slicer)
@@ -109,7 +111,7 @@ internal sealed class DeltaBuilder(ReplicaTable table)
     }
 
     /// <summary>Adds a group of dots that have no item, or no longer have one, so that clocks have no gap where they are.</summary>
-    public void SupersedeVoid(DotSet dots) => WriteGroup([], isBelow: false, dots);
+    internal void SupersedeVoid(DotSet dots) => WriteGroup([], isBelow: false, dots);
 
     /// <summary>Adds a group of dots whose items are below a path. This replica need not have them.</summary>
     public void SupersedeBelow(ReadOnlySpan<byte> path, DotSet dots) => WriteGroup(path, isBelow: true, dots);

@@ -10,9 +10,11 @@ namespace GossipCluster.Core.Data.Items;
 /// for HyperLogLog sketches" (arXiv 1702.01284, algorithm 6), which needs no bias tables. The standard error is 1.04 / sqrt(16384) = 0.8 percent. A
 /// payload is either sparse (00, then for each register in order: varint gap to the previous index, rank) or dense (01, then 16,384 ranks of six bits).
 /// </remarks>
-internal sealed class HllRegisters
+public sealed class HllRegisters
 {
+    /// <summary>How many bits of a hash select a register.</summary>
     public const int Precision = 14;
+    /// <summary>How many registers there are.</summary>
     public const int Count = 1 << Precision;
     private const int RankMax = 64 - Precision + 1;
     private const int DenseBytes = Count * 6 / 8;
@@ -23,7 +25,7 @@ internal sealed class HllRegisters
     private readonly byte[] _ranks = new byte[Count];
 
     /// <summary>Counts an element. Returns true if a register increased.</summary>
-    public bool Add(ReadOnlySpan<byte> element, out int index)
+    internal bool Add(ReadOnlySpan<byte> element, out int index)
     {
         var hash = XxHash3.HashToUInt64(element, HashSeed);
         index = (int)(hash >> (64 - Precision));
@@ -37,7 +39,7 @@ internal sealed class HllRegisters
     public void Add(int index, int rank) => _ranks[index] = (byte)Math.Max(_ranks[index], Math.Min(RankMax, rank));
 
     /// <summary>Joins a valid payload into the registers. Returns the indexes of those that increased.</summary>
-    public IReadOnlyList<int> Join(ReadOnlySpan<byte> payload)
+    internal IReadOnlyList<int> Join(ReadOnlySpan<byte> payload)
     {
         var raised = new List<int>();
         if (payload.IsEmpty) return raised;
@@ -64,7 +66,7 @@ internal sealed class HllRegisters
     }
 
     /// <summary>Writes the registers with these indexes, which must be sorted.</summary>
-    public void WriteSparse(WireWriter writer, ReadOnlySpan<int> indexes)
+    internal void WriteSparse(WireWriter writer, ReadOnlySpan<int> indexes)
     {
         writer.WriteByte(Sparse);
         var previous = -1;
@@ -102,7 +104,7 @@ internal sealed class HllRegisters
     }
 
     /// <summary>Estimates the number of distinct elements.</summary>
-    public long Estimate()
+    internal long Estimate()
     {
         const int q = 64 - Precision;
         Span<int> counts = stackalloc int[q + 2];
@@ -114,7 +116,7 @@ internal sealed class HllRegisters
         return double.IsPositiveInfinity(z) ? 0 : (long)Math.Round(m * m / (2 * double.Log(2)) / z);
     }
 
-    public static bool IsValid(ReadOnlySpan<byte> payload)
+    internal static bool IsValid(ReadOnlySpan<byte> payload)
     {
         if (payload.IsEmpty) return true;
         var reader = new WireReader(payload);

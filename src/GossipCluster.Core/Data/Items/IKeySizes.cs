@@ -1,7 +1,7 @@
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>Receives the names and sizes of keys from a walk that unpacks no items.</summary>
-internal interface IKeySizes
+public interface IKeySizes
 {
     /// <param name="flat">The flat form of the key. It is valid only during the call.</param>
     /// <param name="heldBytes">The key's part of <see cref="KeyTable.Bytes"/>.</param>

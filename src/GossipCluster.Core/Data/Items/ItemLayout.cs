@@ -1,48 +1,33 @@
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>What a data type declares about its items: which are valid, which notes it has, and how they are packed and split.</summary>
-/// <remarks>The defaults suit a small value that needs a key of its own.</remarks>
-internal abstract class ItemLayout(DataType type)
+public abstract class ItemLayout(DataType type, ItemShape shape)
 {
-    private static readonly ItemLayout[] ByNumber = [.. Enumerable.Range(0, byte.MaxValue + 1).Select(number => Find((DataType)number))];
-
+    /// <summary>Its stored number.</summary>
     public DataType Type => type;
 
-    /// <summary>True if a map can have a field of this type.</summary>
-    public virtual bool CanBeField => false;
+    internal ItemShape Shape => shape;
 
-    /// <summary>How many fields can be inside each other in a key of this type.</summary>
-    public virtual int DepthMax => OperationLimits.DepthMax;
+    /// <summary>Null unless the type has <see cref="OwnNotes"/>.</summary>
+    internal IOwnNotesReader? NotesReader { get; private protected set; }
 
-    /// <summary>The bytes that follow <see cref="ItemPath.Element"/> in a path; null if they can have any length.</summary>
-    public virtual int? ElementBytes => null;
-
-    /// <summary>True if the type has <see cref="OwnNotes"/>.</summary>
-    public virtual bool HasOwnNotes => false;
-
-    /// <summary>True if one write usually adds many items. A key of medium size is then kept as a <see cref="PackedLeaf"/>.</summary>
-    public virtual bool IsPacked => false;
-
-    /// <summary>True if <see cref="KeyPieces"/> may split a value between its elements or fields.</summary>
-    public virtual bool HasParts => false;
-
-    /// <summary>True if a part of a key makes no sense alone. Such a key is read whole, and a full node drops it only whole.</summary>
-    public virtual bool PartsNeedEachOther => false;
+    internal bool HasOwnNotes => NotesReader is not null;
 
     /// <summary>For a number that is no data type, returns a layout without valid items.</summary>
-    public static ItemLayout Of(DataType type) => ByNumber[(byte)type];
+    public static ItemLayout Of(DataType type) => Catalog.LayoutOf(type);
 
     /// <summary>The layout of the key that has this path.</summary>
-    public static ItemLayout OfKey(ReadOnlySpan<byte> path) => Of(ItemPath.TypeOf(path[0]));
+    internal static ItemLayout OfKey(ReadOnlySpan<byte> path) => Of(ItemPath.TypeOf(path[0]));
 
     /// <summary>True if a replica of this version can have written such an item. Anything else is kept out of a replica's state.</summary>
     /// <param name="node">What the item is to its key or field, see <see cref="ItemPath"/>.</param>
     /// <param name="payload">The item's payload.</param>
-    public bool CanHave(byte node, ReadOnlySpan<byte> payload) => node switch
+    internal bool CanHave(byte node, ReadOnlySpan<byte> payload) => node switch
     {
         ItemPath.Life => payload.Length <= 1,
         ItemPath.Alias => payload.Length is > 0 and <= Key.NameBytesMax && payload[0] != byte.MaxValue,
@@ -60,29 +45,25 @@ internal abstract class ItemLayout(DataType type)
     /// <summary>The id of the write in the payload of a valid item; empty if it has none.</summary>
     public abstract ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload);
 
-    /// <summary>Null unless the type <see cref="HasOwnNotes"/>.</summary>
-    public virtual OwnNotes? ReadOwnNotes(ItemTree tree, byte root, KeyNotes notes) => null;
-
     /// <summary>Like <see cref="CanHave"/>, for the items that make the value.</summary>
     protected abstract bool IsContent(byte node, ReadOnlySpan<byte> payload);
 
-    protected static bool IsEmptyOrId(ReadOnlySpan<byte> payload) => payload.Length is 0 or WriteId.ByteCount;
+    private protected static bool IsEmptyOrId(ReadOnlySpan<byte> payload) => payload.Length is 0 or WriteId.ByteCount;
 
     /// <summary>The id in a payload that may begin with 0 and an id.</summary>
     protected static ReadOnlySpan<byte> LeadingId(ReadOnlySpan<byte> payload) =>
         payload[0] == 0 ? payload.Slice(1, WriteId.ByteCount) : default;
 
     /// <summary>The length of the varint at the start; -1 if there is none.</summary>
-    protected static int SignedSize(ReadOnlySpan<byte> payload)
+    private protected static int SignedSize(ReadOnlySpan<byte> payload)
     {
         var reader = new WireReader(payload);
         reader.ReadSigned();
         return reader.Failed ? -1 : reader.Position;
     }
 
-    private static ItemLayout Find(DataType type) => Catalog.Layouts.SingleOrDefault(layout => layout.Type == type) ?? new Unknown(type);
-
-    private sealed class Unknown(DataType type) : ItemLayout(type)
+    /// <summary>The layout of a number that is no data type.</summary>
+    internal sealed class Unknown(DataType type) : ItemLayout(type, new ItemShape())
     {
         public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) =>
             throw new UnreachableException($"No ids for type {Type}.");

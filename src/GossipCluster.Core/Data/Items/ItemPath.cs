@@ -20,17 +20,26 @@ namespace GossipCluster.Core.Data.Items;
 /// </code>
 /// The path of a field, up to and including its name, is a prefix of the paths of everything below the field, and of no other path.
 /// </remarks>
-internal static class ItemPath
+public static class ItemPath
 {
+    /// <summary>The node that says that a key or field exists, though it may be empty.</summary>
     public const byte Presence = 0;
+    /// <summary>The node of a share or subtotal, a register's value, an enabled flag, or the registers of a HyperLogLog.</summary>
     public const byte Value = 1;
+    /// <summary>The node of an element or a position. Its bytes follow.</summary>
     public const byte Element = 2;
+    /// <summary>The node of a field. Its type, its name and its own node follow.</summary>
     public const byte Field = 3;
+    /// <summary>The node of what a write with an id has done. The id follows.</summary>
     public const byte Write = 4;
+    /// <summary>At the top: the node of a note about what was removed at a place.</summary>
     public const byte Removed = 5;
+    /// <summary>At the top: the node of a note about a remove whose replica lacked a part of what the client had seen.</summary>
     public const byte Unseen = 6;
+    /// <summary>At the top: the node that says when the key exists.</summary>
     public const byte Life = 7;
-    public const byte Cover = 8;
+    internal const byte Cover = 8;
+    /// <summary>At the top: the node of the name under which clients see the key.</summary>
     public const byte Alias = 9;
 
     /// <summary>The size of a position in a list.</summary>
@@ -41,10 +50,10 @@ internal static class ItemPath
     private static readonly bool[] Types = [.. Enumerable.Range(0, byte.MaxValue + 1).Select(number => Enum.IsDefined((DataType)number))];
 
     /// <summary>True if this version knows the data type.</summary>
-    public static bool IsType(byte value) => Types[value];
+    internal static bool IsType(byte value) => Types[value];
 
     /// <summary>Returns true if a replica of this version can have written the path and payload. Anything else is kept out of a replica's state.</summary>
-    public static bool IsValid(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)
+    internal static bool IsValid(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)
     {
         if (path.Length is 0 or > OperationLimits.PathBytesMax || !IsType((byte)TypeOf(path[0]))) return false;
         if (HasLifespan(path))
@@ -55,7 +64,7 @@ internal static class ItemPath
 
         var reader = new WireReader(path);
         var layout = ItemLayout.Of(TypeOf(reader.ReadByte()));
-        var depthMax = layout.DepthMax;
+        var depthMax = layout.Shape.DepthMax;
         for (var depth = 0; depth <= depthMax; depth++)
         {
             var node = reader.ReadByte();
@@ -103,13 +112,13 @@ internal static class ItemPath
     public static bool IsTimed(byte root) => root >= TimedBit;
 
     /// <summary>True if the payload at this path begins with a <see cref="Lifespan"/>.</summary>
-    public static bool HasLifespan(ReadOnlySpan<byte> path) => IsTimed(path[0]) || IsAboutExpiry(path);
+    internal static bool HasLifespan(ReadOnlySpan<byte> path) => IsTimed(path[0]) || IsAboutExpiry(path);
 
     /// <summary>True for a record of when the key exists, and for a cover.</summary>
-    public static bool IsAboutExpiry(ReadOnlySpan<byte> path) => path is [_, Life or Cover];
+    internal static bool IsAboutExpiry(ReadOnlySpan<byte> path) => path is [_, Life or Cover];
 
     /// <summary>True for a note about something that was removed at a place.</summary>
-    public static bool IsAboutRemoves(ReadOnlySpan<byte> path) => path[1] is Removed or Unseen;
+    internal static bool IsAboutRemoves(ReadOnlySpan<byte> path) => path[1] is Removed or Unseen;
 
     /// <summary>True for the item that gives its key another name: see <see cref="Aliases"/>.</summary>
     public static bool IsAlias(ReadOnlySpan<byte> path) => path is [_, Alias];
@@ -124,12 +133,12 @@ internal static class ItemPath
     public static bool IsShare(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload) => Share.Is(payload) && IsPlaceOfShares(path);
 
     /// <summary>True for the value of a counter, and for a member of a sorted set.</summary>
-    public static bool IsPlaceOfShares(ReadOnlySpan<byte> path) =>
+    internal static bool IsPlaceOfShares(ReadOnlySpan<byte> path) =>
         (path[LastNodeOf(path, out var type)], type) is (Value, DataType.Counter) or (Element, DataType.SortedSet);
 
     private static bool HasEnd(ItemLayout layout, byte node, int remaining, int depth) => node switch
     {
-        Element => layout.ElementBytes is not { } bytes || remaining == bytes,
+        Element => layout.Shape.ElementBytes is not { } bytes || remaining == bytes,
         Write => remaining == WriteId.ByteCount,
         Removed or Unseen => depth == 0,
         Life or Cover or Alias => depth == 0 && remaining == 0,
@@ -137,16 +146,17 @@ internal static class ItemPath
     };
 
     /// <summary>A path under construction. Entering a field extends it; truncating it returns to the level above.</summary>
-    internal sealed class Builder
+    public sealed class Builder
     {
         private byte[] _bytes = new byte[64];
         private int _length;
 
-        public int Length => _length;
+        internal int Length => _length;
 
+        /// <summary>The path so far. It is valid until the next change.</summary>
         public ReadOnlySpan<byte> Bytes => _bytes.AsSpan(0, _length);
 
-        public void Start(byte root)
+        internal void Start(byte root)
         {
             _length = 0;
             Append(root);
@@ -155,12 +165,13 @@ internal static class ItemPath
         /// <summary>Returns to an earlier length.</summary>
         public void Truncate(int length) => _length = length;
 
-        public void Append(byte value)
+        internal void Append(byte value)
         {
             if (_length == _bytes.Length) Array.Resize(ref _bytes, _length * 2);
             _bytes[_length++] = value;
         }
 
+        /// <summary>Makes the path longer.</summary>
         public void Append(ReadOnlySpan<byte> bytes)
         {
             if (_bytes.Length - _length < bytes.Length) Array.Resize(ref _bytes, (int)BitOperations.RoundUpToPowerOf2((uint)(_length + bytes.Length)));

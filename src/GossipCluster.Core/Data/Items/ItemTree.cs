@@ -19,16 +19,16 @@ namespace GossipCluster.Core.Data.Items;
 /// if items with that path are in both children.
 /// </para>
 /// </remarks>
-internal readonly struct ItemTree
+public readonly struct ItemTree
 {
     /// <summary>A leaf is split when it exceeds this many bytes. A single item may be larger and then has its own leaf.</summary>
-    public const int LeafBytesMax = 768;
+    internal const int LeafBytesMax = 768;
 
     /// <summary>The largest <see cref="PackedLeaf"/>. A branch and its leaves would add a fifth to a key of this size.</summary>
     public const int PackedLeafBytesMax = 2048;
 
     /// <summary>A branch is split when it has more children than this.</summary>
-    public const int FanOutMax = 32;
+    internal const int FanOutMax = 32;
 
     private readonly object? _root;
 
@@ -37,6 +37,7 @@ internal readonly struct ItemTree
     /// <summary>The empty tree: the key does not exist.</summary>
     public static ItemTree Empty => default;
 
+    /// <summary>True for a key without items.</summary>
     public bool IsEmpty => _root is null;
 
     /// <summary>The data type of the key. The tree must not be empty.</summary>
@@ -62,7 +63,8 @@ internal readonly struct ItemTree
     /// <summary>The total size of all leaves, in bytes.</summary>
     public int ByteCount => BytesOf(_root);
 
-    internal object? Root => _root;
+    /// <summary>The bytes of its only leaf, or a <see cref="Branch"/>. Null if it is empty.</summary>
+    public object? Root => _root;
 
     /// <summary>Enumerates all items, ordered by path.</summary>
     public Enumerator GetEnumerator() => new(_root, [], Match.From);
@@ -102,7 +104,7 @@ internal readonly struct ItemTree
     public Enumerator From(ReadOnlySpan<byte> path) => new(_root, path, Match.From);
 
     /// <summary>The number of items. O(n).</summary>
-    public int Count()
+    internal int Count()
     {
         var count = 0;
         foreach (ref readonly var _ in this) count++;
@@ -113,7 +115,7 @@ internal readonly struct ItemTree
     public bool AnyAt(ReadOnlySpan<byte> path) => At(path).MoveNext();
 
     /// <summary>The second byte of the last path that begins with <see cref="RootByte"/>. Notes and records come last.</summary>
-    public byte LastNodeBelow(byte root)
+    internal byte LastNodeBelow(byte root)
     {
         if (_root is not byte[] leaf) return PathBefore([root, byte.MaxValue])[1];
 
@@ -176,7 +178,7 @@ internal readonly struct ItemTree
     /// <param name="pathFrom">The least path. It begins with the place of one counter and <see cref="ItemPath.Write"/>.</param>
     /// <param name="pathTo">The least path that is left out: at most that place and the byte after <see cref="ItemPath.Write"/>.</param>
     /// <param name="table">The replica ids of the slots. If the amounts of one id differ, the least dot counts.</param>
-    public IdSum SumOfIds(ReadOnlySpan<byte> pathFrom, ReadOnlySpan<byte> pathTo, ReplicaTable table) =>
+    internal IdSum SumOfIds(ReadOnlySpan<byte> pathFrom, ReadOnlySpan<byte> pathTo, ReplicaTable table) =>
         IdTally.Of(this, pathFrom, pathTo, table).Sum;
 
     /// <summary>True if both are the same tree in memory, or equal single leaves. If false, the items may still be the same.</summary>
@@ -185,8 +187,8 @@ internal readonly struct ItemTree
         || (_root is byte[] { Length: <= PackedLeafBytesMax } leaf && other._root is byte[] bytes && leaf.AsSpan().SequenceEqual(bytes));
 
     /// <summary>Up to which size the key of an item is one leaf.</summary>
-    public static int OnlyLeafBytesMax(ReadOnlySpan<byte> path) =>
-        !path.IsEmpty && ItemLayout.OfKey(path).IsPacked ? PackedLeafBytesMax : LeafBytesMax;
+    internal static int OnlyLeafBytesMax(ReadOnlySpan<byte> path) =>
+        !path.IsEmpty && ItemLayout.OfKey(path).Shape.IsPacked ? PackedLeafBytesMax : LeafBytesMax;
 
     internal static int BytesOf(object? node) => node switch
     {
@@ -207,25 +209,28 @@ internal readonly struct ItemTree
     }
 
     /// <summary>Enumerates the slices of a tree. For a small tree it allocates nothing.</summary>
-    internal struct SliceEnumerator(ItemTree only, List<ItemTree>? several)
+    public struct SliceEnumerator(ItemTree only, List<ItemTree>? several)
     {
         private int _count;
 
+        /// <summary>The current slice.</summary>
         public readonly ItemTree Current => several?[_count - 1] ?? only;
 
+        /// <summary>For <c>foreach</c>.</summary>
         public readonly SliceEnumerator GetEnumerator() => this;
 
+        /// <summary>Goes to the next slice. Returns false after the last one.</summary>
         public bool MoveNext() => ++_count <= (several?.Count ?? 1);
     }
 
     /// <summary>An inner node. <c>Separators[0]</c> is null, because the first child needs no lower bound.</summary>
-    internal sealed class Branch
+    public sealed class Branch
     {
-        public readonly object[] Children;
-        public readonly byte[]?[] Separators;
-        public readonly int Bytes;
+        internal readonly object[] Children;
+        internal readonly byte[]?[] Separators;
+        internal readonly int Bytes;
 
-        public Branch(object[] children, byte[]?[] separators)
+        internal Branch(object[] children, byte[]?[] separators)
             : this(children, separators, 0)
         {
             foreach (var child in children) Bytes += BytesOf(child);
@@ -234,13 +239,13 @@ internal readonly struct ItemTree
         private Branch(object[] children, byte[]?[] separators, int bytes) => (Children, Separators, Bytes) = (children, separators, bytes);
 
         /// <summary>The tally of a branch that has only increments of one counter; null until a reader has needed it.</summary>
-        public IdTally? Ids { get; set; }
+        internal IdTally? Ids { get; set; }
 
         /// <summary>The sum of the hashes of all items below; null until a reader has needed it.</summary>
-        public StrongBox<UInt128>? Digest { get; set; }
+        internal StrongBox<UInt128>? Digest { get; set; }
 
         /// <summary>Returns this branch with one child replaced. Does not read the other children, because in a large tree each read is a cache miss.</summary>
-        public Branch With(int index, object child)
+        internal Branch With(int index, object child)
         {
             object[] children = [.. Children];
             children[index] = child;
@@ -248,7 +253,7 @@ internal readonly struct ItemTree
         }
 
         /// <summary>The index of the first child that may contain the path: the last one whose separator is less than the path.</summary>
-        public int FirstFor(ReadOnlySpan<byte> path)
+        internal int FirstFor(ReadOnlySpan<byte> path)
         {
             if (path.IsEmpty) return 0;
             int low = 0, high = Children.Length - 1;
@@ -264,7 +269,7 @@ internal readonly struct ItemTree
 
         /// <summary>The index of the last child that may contain the path: the last one whose separator is at most the path. Not less than
         /// <paramref name="first"/>.</summary>
-        public int LastFor(ReadOnlySpan<byte> path, int first)
+        internal int LastFor(ReadOnlySpan<byte> path, int first)
         {
             // Fast path: it is nearly always the first child too.
             if (first == Children.Length - 1 || Separators[first + 1].AsSpan().SequenceCompareTo(path) > 0) return first;
@@ -285,7 +290,7 @@ internal readonly struct ItemTree
 
     /// <summary>Enumerates the items of a range, ordered by path.</summary>
     [SuppressMessage("Performance", "CA1815", Justification = "An enumerator is not compared.")]
-    internal ref struct Enumerator
+    public ref struct Enumerator
     {
         private readonly object? _root;
         private readonly ReadOnlySpan<byte> _path;
@@ -310,10 +315,13 @@ internal readonly struct ItemTree
             _next = path.Length < sizeof(uint) ? OffsetOfNode(_leaf, path[0], path[1]) : OffsetOfStart(_leaf, path);
         }
 
+        /// <summary>For <c>foreach</c>.</summary>
         public readonly Enumerator GetEnumerator() => this;
 
+        /// <summary>The current item. It is valid until the next step.</summary>
         public readonly ref readonly ItemView Current => ref Unsafe.AsRef(in _current);
 
+        /// <summary>Goes to the next item. Returns false after the last one.</summary>
         public bool MoveNext()
         {
             while (_leaf is not null)

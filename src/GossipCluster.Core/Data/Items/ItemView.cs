@@ -4,7 +4,7 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>A view of one live item in its leaf. Copies nothing.</summary>
-internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, int slot, long counter, int payloadOffset, int payloadLength)
+public readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, int slot, long counter, int payloadOffset, int payloadLength)
 {
     /// <summary>The index of the dot's replica id in the replica table.</summary>
     public int Slot { get; } = slot;
@@ -12,11 +12,13 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
     /// <summary>The counter of the item's dot.</summary>
     public long Counter { get; } = counter;
 
+    /// <summary>Where the item is inside its key: see <see cref="ItemPath"/>.</summary>
     public ReadOnlySpan<byte> Path => leaf.AsSpan(pathOffset, pathLength);
 
     /// <summary>The payload, without the <see cref="Lifespan"/>.</summary>
     public ReadOnlySpan<byte> Payload => leaf.AsSpan(payloadOffset + LifespanBytes, payloadLength - LifespanBytes);
 
+    /// <summary>The same as <see cref="Path"/>, for a caller that keeps it.</summary>
     public ReadOnlyMemory<byte> PathMemory => leaf.AsMemory(pathOffset, pathLength);
 
     /// <inheritdoc cref="Payload"/>
@@ -26,7 +28,7 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
     public ReadOnlyMemory<byte> StoredPayload => leaf.AsMemory(payloadOffset, payloadLength);
 
     /// <inheritdoc cref="ItemPath.HasLifespan"/>
-    public bool HasLifespan => ItemPath.IsTimed(leaf[pathOffset]) || (pathLength == 2 && ItemPath.IsAboutExpiry(Path));
+    internal bool HasLifespan => ItemPath.IsTimed(leaf[pathOffset]) || (pathLength == 2 && ItemPath.IsAboutExpiry(Path));
 
     /// <summary>When the item exists. Only if it <see cref="HasLifespan"/>.</summary>
     public Lifespan Lifespan => Lifespan.Read(leaf.AsSpan(payloadOffset));
@@ -64,7 +66,7 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
     }
 
     /// <summary>Appends an item to a leaf.</summary>
-    public static void Write(WireWriter leaf, ReadOnlySpan<byte> path, int slot, long counter, ReadOnlySpan<byte> payload)
+    internal static void Write(WireWriter leaf, ReadOnlySpan<byte> path, int slot, long counter, ReadOnlySpan<byte> payload)
     {
         leaf.WritePrefixed(path);
         leaf.WriteCount(slot);
@@ -73,7 +75,7 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
     }
 
     /// <summary>Reads a length and so many bytes, which are known to be there.</summary>
-    public static ReadOnlyMemory<byte> ReadPrefixed(byte[] bytes, ref int offset)
+    internal static ReadOnlyMemory<byte> ReadPrefixed(byte[] bytes, ref int offset)
     {
         var length = (int)ReadVarint(bytes, ref offset);
         offset += length;
@@ -97,14 +99,18 @@ internal readonly struct ItemView(byte[] leaf, int pathOffset, int pathLength, i
 }
 
 /// <summary>One change of a key's items. Edits are applied in the order of their paths.</summary>
-internal readonly struct ItemEdit(bool isAdd, ReadOnlyMemory<byte> path, int slot, long counter, ReadOnlyMemory<byte> payload)
+public readonly struct ItemEdit(bool isAdd, ReadOnlyMemory<byte> path, int slot, long counter, ReadOnlyMemory<byte> payload)
 {
+    /// <summary>True if it adds the item, and false if it drops it.</summary>
     public bool IsAdd { get; } = isAdd;
 
+    /// <summary>The path of the item.</summary>
     public ReadOnlyMemory<byte> Path { get; } = path;
 
+    /// <summary>The slot of the replica id in the item's dot.</summary>
     public int Slot { get; } = slot;
 
+    /// <summary>The counter of the item's dot.</summary>
     public long Counter { get; } = counter;
 
     /// <summary>The payload as it is stored.</summary>
@@ -114,7 +120,7 @@ internal readonly struct ItemEdit(bool isAdd, ReadOnlyMemory<byte> path, int slo
     public ReadOnlySpan<byte> Content => ItemPath.HasLifespan(Path.Span) ? Payload.Span[Lifespan.ByteCount..] : Payload.Span;
 
     /// <summary>Sorts edits by path. Usually they are in order already.</summary>
-    public static ReadOnlySpan<ItemEdit> Sorted(List<ItemEdit> list)
+    internal static ReadOnlySpan<ItemEdit> Sorted(List<ItemEdit> list)
     {
         var edits = System.Runtime.InteropServices.CollectionsMarshal.AsSpan(list);
         for (var i = 1; i < edits.Length; i++)

@@ -62,16 +62,16 @@ public readonly struct Key : IEquatable<Key>
     public ulong PlacementHash => AfterBucket is [AtomicMark, ..] rest ? HashOf(Flat[..^rest.Length]) : Hash;
 
     /// <summary>True for what the store keeps in an atomic bucket for itself. Clients never see such a key.</summary>
-    internal bool IsHidden => IsHiddenName(AfterBucket);
+    public bool IsHidden => IsHiddenName(AfterBucket);
 
     /// <summary>The key from <see cref="OfAtomicBucket"/>; null for a hidden key, and outside atomic buckets.</summary>
-    internal Key? AtomicBucket => IsAtomic && !IsHidden ? HiddenSibling([]) : null;
+    public Key? AtomicBucket => IsAtomic && !IsHidden ? HiddenSibling([]) : null;
 
     /// <summary>The key within its bucket, in UTF-8.</summary>
-    internal ReadOnlySpan<byte> NameBytes => AfterBucket.TrimStart(AtomicMark);
+    public ReadOnlySpan<byte> NameBytes => AfterBucket.TrimStart(AtomicMark);
 
     /// <summary>The part of the flat form that all keys of the bucket share.</summary>
-    internal ReadOnlySpan<byte> BucketPrefix => Flat[..^AfterBucket.Length];
+    public ReadOnlySpan<byte> BucketPrefix => Flat[..^AfterBucket.Length];
 
     /// <summary>The part of the flat form that all keys of the bucket type share.</summary>
     internal ReadOnlySpan<byte> TypePrefix
@@ -102,10 +102,10 @@ public readonly struct Key : IEquatable<Key>
     public Key ToAtomic() => AtomicSibling(NameBytes);
 
     /// <summary>Another key of the same atomic bucket. The name is UTF-8, with 1 to <see cref="NameBytesMax"/> bytes.</summary>
-    internal Key AtomicSibling(ReadOnlySpan<byte> name) => new([.. BucketPrefix, AtomicMark, .. name]);
+    public Key AtomicSibling(ReadOnlySpan<byte> name) => new([.. BucketPrefix, AtomicMark, .. name]);
 
     /// <summary>A key of the same atomic bucket that <see cref="IsHidden"/>.</summary>
-    internal Key HiddenSibling(ReadOnlySpan<byte> name) => new([.. BucketPrefix, AtomicMark, AtomicMark, .. name]);
+    public Key HiddenSibling(ReadOnlySpan<byte> name) => new([.. BucketPrefix, AtomicMark, AtomicMark, .. name]);
 
     /// <summary>Creates a key from parts that are known to be valid.</summary>
     public static Key Of(string type, string bucket, string name) =>
@@ -132,13 +132,13 @@ public readonly struct Key : IEquatable<Key>
     }
 
     /// <summary>Creates a key from a flat form that was checked before, such as that of a parsed delta. Copies the bytes.</summary>
-    internal static Key OfFlat(ReadOnlySpan<byte> flat) => new(flat.ToArray());
+    public static Key OfFlat(ReadOnlySpan<byte> flat) => new(flat.ToArray());
 
     /// <summary>Like <see cref="OfFlat"/>, from two parts of the flat form.</summary>
-    internal static Key OfParts(ReadOnlySpan<byte> start, ReadOnlySpan<byte> rest) => new([.. start, .. rest]);
+    public static Key OfParts(ReadOnlySpan<byte> start, ReadOnlySpan<byte> rest) => new([.. start, .. rest]);
 
     /// <summary><see cref="IsHidden"/>, for the part of a flat form that follows the bucket.</summary>
-    internal static bool IsHiddenName(ReadOnlySpan<byte> afterBucket) => afterBucket is [AtomicMark, AtomicMark, ..];
+    public static bool IsHiddenName(ReadOnlySpan<byte> afterBucket) => afterBucket is [AtomicMark, AtomicMark, ..];
 
     /// <summary>Returns true if the bytes are the flat form of a key.</summary>
     internal static bool IsFlat(ReadOnlySpan<byte> flat)
@@ -167,12 +167,13 @@ public readonly struct Key : IEquatable<Key>
     public static bool operator !=(Key left, Key right) => !left.Equals(right);
 
     /// <summary>Compares the flat forms byte by byte.</summary>
-    internal int CompareTo(Key other) => Flat.SequenceCompareTo(other.Flat);
+    public int CompareTo(Key other) => Flat.SequenceCompareTo(other.Flat);
 
     /// <summary>The name of the bucket type in UTF-8, without an allocation.</summary>
-    internal ReadOnlySpan<byte> TypeBytes => new WireReader(_flat).ReadPrefixed();
+    public ReadOnlySpan<byte> TypeBytes => new WireReader(_flat).ReadPrefixed();
 
-    internal static ulong HashOf(ReadOnlySpan<byte> flat) => Core.Cluster.Placement.KeyHash.Of(flat);
+    /// <summary>The hash of the key that has this flat form.</summary>
+    public static ulong HashOf(ReadOnlySpan<byte> flat) => Core.Cluster.Placement.KeyHash.Of(flat);
 
     private static string? Complaint(string what, string text, int bytesMax)
     {

@@ -4,7 +4,7 @@ namespace GossipCluster.Core.Data.Items;
 
 /// <summary>Collects the edits of one key, and applies them at the end of each slice. Reusable, for one key at a time.</summary>
 /// <param name="edited">Called with the items after each slice, and with its edits.</param>
-internal sealed class KeyEditor(Action<ItemTree, ReadOnlySpan<ItemEdit>>? edited = null)
+public sealed class KeyEditor(Action<ItemTree, ReadOnlySpan<ItemEdit>>? edited = null)
 {
     // With edits at more places than this, sorting all of them first is cheaper than copying the same leaves in many slices.
     private const int PlacesUnsortedMax = 1024;
@@ -15,10 +15,11 @@ internal sealed class KeyEditor(Action<ItemTree, ReadOnlySpan<ItemEdit>>? edited
     private ItemTree _tree;
     private bool _sortsFirst;
 
+    /// <summary>Pauses long edits.</summary>
     public Slicer Slicer { get; private set; } = Slicer.Unlimited;
 
     /// <summary>True if an edit was added since the start.</summary>
-    public bool HasEdits { get; private set; }
+    internal bool HasEdits { get; private set; }
 
     /// <summary>Starts with the items of a key. If the edits are at many <paramref name="places"/> in no order, end with <see cref="ApplyInSlices"/>.</summary>
     public KeyEditor Start(ItemTree tree, Slicer slicer, int places = 0)
@@ -59,7 +60,7 @@ internal sealed class KeyEditor(Action<ItemTree, ReadOnlySpan<ItemEdit>>? edited
     }
 
     /// <summary>Returns the items after all edits so far.</summary>
-    public ItemTree Apply()
+    internal ItemTree Apply()
     {
         if (_edits.Count == 0) return _tree;
         var edits = ItemEdit.Sorted(_edits);

@@ -13,10 +13,10 @@ namespace GossipCluster.Core.Data.Items;
 /// payload of 07 := [marks(1)]         see ExpiryMarks
 /// </code>
 /// </remarks>
-internal sealed class KeyNotes
+public sealed class KeyNotes
 {
     /// <summary>The payload of a record which says that a limit was deleted.</summary>
-    public const byte Deleted = 2;
+    internal const byte Deleted = 2;
 
     private readonly ItemTree _tree;
     private readonly ReplicaTable _table;
@@ -46,7 +46,7 @@ internal sealed class KeyNotes
         }
 
         HasRemoves = tree.Below([root, ItemPath.Removed]).MoveNext();
-        OfType = ItemLayout.Of(ItemPath.TypeOf(root)).ReadOwnNotes(tree, root, this);
+        OfType = ItemLayout.Of(ItemPath.TypeOf(root)).NotesReader?.ReadOwnNotes(tree, root, this);
         if (_lives is not null) Join(_lives);
         if (hasCover) Covers = new Covers(tree.At([root, ItemPath.Cover]), table, this);
     }
@@ -55,7 +55,7 @@ internal sealed class KeyNotes
     public bool HasRemoves { get; }
 
     /// <summary>Null unless the data type has notes of its own.</summary>
-    public OwnNotes? OfType { get; }
+    internal OwnNotes? OfType { get; }
 
     /// <summary>The times of items that have none themselves, or a wrong one; null if the key has no cover.</summary>
     public Covers? Covers { get; }
@@ -140,7 +140,7 @@ internal sealed class KeyNotes
     public bool Has(in ItemView item) => HasExpired(item) || IsRemoved(item);
 
     /// <summary>True if a note about a remove names the item.</summary>
-    public bool IsRemoved(in ItemView item)
+    internal bool IsRemoved(in ItemView item)
     {
         if (OfType?.Govern(item.Path) == true) return OfType.IsRemoved(item);
 
@@ -159,7 +159,7 @@ internal sealed class KeyNotes
     public Share AfterResets(ReadOnlySpan<byte> path, in Share share) => HasRemoves ? ResetNote.Apply(_tree, path, share) : share;
 
     /// <summary>True if a remove has seen all that a fold with this clock contains at a path.</summary>
-    public bool HidesFold(ReadOnlySpan<byte> path, DotSet clock)
+    internal bool HidesFold(ReadOnlySpan<byte> path, DotSet clock)
     {
         foreach (var note in CollectionsMarshal.AsSpan(_unseen))
         {
@@ -188,7 +188,7 @@ internal sealed class KeyNotes
     }
 
     /// <summary>True if a note names all these dots at a place.</summary>
-    public bool HasUnseen(ReadOnlySpan<byte> place, DotSet dots)
+    internal bool HasUnseen(ReadOnlySpan<byte> place, DotSet dots)
     {
         foreach (var note in CollectionsMarshal.AsSpan(_unseen))
         {
@@ -202,7 +202,7 @@ internal sealed class KeyNotes
     /// True if a visible item may have been removed: a note at its place names dots that have not arrived, and one of them may belong to the same write.
     /// </summary>
     /// <param name="clock">All dots that have arrived.</param>
-    public bool MayHideMore(DotSet clock)
+    internal bool MayHideMore(DotSet clock)
     {
         foreach (var (place, isBelow, dots, _) in CollectionsMarshal.AsSpan(_unseen))
         {

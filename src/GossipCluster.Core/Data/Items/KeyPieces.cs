@@ -13,7 +13,7 @@ internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)
     public bool AreReadable { get; init; }
 
     public bool Divides(ItemTree tree) =>
-        tree.ByteCount > KeyBytesMax && tree.Root is ItemTree.Branch && !(AreReadable && ItemLayout.Of(tree.Type).PartsNeedEachOther);
+        tree.ByteCount > KeyBytesMax && tree.Root is ItemTree.Branch && !(AreReadable && ItemLayout.Of(tree.Type).Shape.PartsNeedEachOther);
 
     public int CountOf(ItemTree tree) => Divides(tree) ? (int)((tree.ByteCount + PieceBytes - 1) / PieceBytes) : 1;
 
@@ -48,7 +48,7 @@ internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)
         first.MoveNext();
         var path = first.Current.Path;
         var lastNode = ItemPath.LastNodeOf(path, out var type);
-        return ItemLayout.Of(type).HasParts || !ItemPath.IsOfValue(path) ? path.ToArray() : path[..lastNode].ToArray();
+        return ItemLayout.Of(type).Shape.HasParts || !ItemPath.IsOfValue(path) ? path.ToArray() : path[..lastNode].ToArray();
     }
 
     private static void AddReadable(List<ItemView> items, ItemTree tree, byte[] from, byte[]? to)

@@ -13,13 +13,13 @@ namespace GossipCluster.Core.Data.Items;
 /// Keys whose hashes have the same low <see cref="DepthMax"/> bits cannot be separated. A client that constructs such keys makes one table larger and does no other harm.
 /// </para>
 /// </remarks>
-internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
+public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
 {
     /// <summary>A table with more keys than this is split.</summary>
-    public const int BucketKeysMax = 1024;
+    internal const int BucketKeysMax = 1024;
 
     /// <summary>The most bits by which keys are separated: 16 bits give 65,536 tables.</summary>
-    public const int DepthMax = 16;
+    internal const int DepthMax = 16;
 
     /// <summary>The position at which a walk ends.</summary>
     public const ulong WalkEnd = 1UL << 32;
@@ -34,19 +34,19 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     private ulong _typeBits;
     private uint _loadedHash;
 
-    public int Count { get; private set; }
+    internal int Count { get; private set; }
 
     /// <summary>The approximate memory that all keys take.</summary>
-    public long Bytes { get; private set; }
+    internal long Bytes { get; private set; }
 
     /// <summary>The sum of <see cref="BytesOf(Key, ItemTree)"/>. Unlike <see cref="Bytes"/>, it is never less than a snapshot.</summary>
-    public long UnpackedBytes { get; private set; }
+    internal long UnpackedBytes { get; private set; }
 
     /// <summary>False if no key has this type. It stays true after the last one is deleted.</summary>
-    public bool HasHad(DataType type) => (_typeBits >> (int)type & 1) != 0;
+    internal bool HasHad(DataType type) => (_typeBits >> (int)type & 1) != 0;
 
     /// <summary>The keys by the earliest time at which they may end. It may have staged keys that are not in the table yet.</summary>
-    public ExpiryQueue Expiring { get; } = new();
+    internal ExpiryQueue Expiring { get; } = new();
 
     // Several directory entries may lead to the same table. Only the first counts.
     private IEnumerable<KeyBucket> Buckets => _directory.Where((bucket, index) => index < 1 << bucket.Range.Depth);
@@ -61,14 +61,14 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     public int? PackedBytesOf(Key key) => BucketOf((uint)key.Hash).PackedBytesOf(key);
 
     /// <summary>Sets the items of a key. A key without items is removed.</summary>
-    public void Put(Key key, ItemTree tree)
+    internal void Put(Key key, ItemTree tree)
     {
         var bucket = Set(key, tree);
         if (ShouldPack(bucket) || HasTooManyKeys(bucket)) Pack(bucket);
     }
 
     /// <summary>Like <see cref="Put"/>, for keys that come table by table. Each table is packed once, when the next one begins.</summary>
-    public void Load(Key key, ItemTree tree)
+    internal void Load(Key key, ItemTree tree)
     {
         if (BucketOf(_loadedHash) != BucketOf((uint)key.Hash)) EndLoad();
         _loadedHash = (uint)key.Hash;
@@ -77,35 +77,35 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     }
 
     /// <summary>Packs the table of the last key that was loaded.</summary>
-    public void EndLoad()
+    internal void EndLoad()
     {
         var bucket = BucketOf(_loadedHash);
         if (ShouldPack(bucket)) Pack(bucket);
     }
 
     /// <summary>For tests: packs all small keys now, however few have changed.</summary>
-    public void PackAll()
+    internal void PackAll()
     {
         foreach (var bucket in Buckets.ToList()) Pack(bucket);
     }
 
     /// <summary>The time of a key in <see cref="Expiring"/>; <see cref="Lifespan.Never"/> if it has none.</summary>
-    public long EndOf(Key key) => BucketOf((uint)key.Hash).PackedEndOf(key) is var (ends, place)
+    internal long EndOf(Key key) => BucketOf((uint)key.Hash).PackedEndOf(key) is var (ends, place)
         ? Math.Min(ends[place].Time, Expiring.TimeOf(key))
         : Expiring.TimeOf(key);
 
     /// <summary>Adds a key that is not changing to <see cref="Expiring"/>. If the key is packed, its time takes no more memory.</summary>
-    public void LookAgainAt(Key key, long time)
+    internal void LookAgainAt(Key key, long time)
     {
         if (BucketOf((uint)key.Hash).PackedEndOf(key) is var (ends, place)) Expiring.AddPacked(key, time, ends, place);
         else Expiring.Add(key, time);
     }
 
     /// <summary>Returns the table's own key with these flat bytes, so that memory holds them only once. Otherwise a new key.</summary>
-    public Key Intern(ReadOnlySpan<byte> flat) => BucketOf((uint)Key.HashOf(flat)).FindLoose(flat) ?? Key.OfFlat(flat);
+    internal Key Intern(ReadOnlySpan<byte> flat) => BucketOf((uint)Key.HashOf(flat)).FindLoose(flat) ?? Key.OfFlat(flat);
 
     /// <summary>Returns the keys as they are now, table by table. Copies nothing: a table is copied before it changes.</summary>
-    public KeyBucket[] Freeze()
+    internal KeyBucket[] Freeze()
     {
         KeyBucket[] buckets = [.. Buckets.Where(bucket => bucket.Count > 0)];
         foreach (var bucket in buckets) bucket.IsFrozen = true;
@@ -113,7 +113,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     }
 
     /// <summary>Returns all keys, and frees each table after its last one. Nothing may use this object afterwards.</summary>
-    public IEnumerable<KeyValuePair<Key, ItemTree>> Drain()
+    internal IEnumerable<KeyValuePair<Key, ItemTree>> Drain()
     {
         var buckets = new Queue<KeyBucket>(Buckets);
         _directory = [new KeyBucket()];
@@ -150,7 +150,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     public static ulong PositionOf(Key key) => Reverse((uint)key.Hash);
 
     /// <summary>Returns the keys whose hashes end in the given bits. Reads no other keys than those in the same tables.</summary>
-    public IEnumerable<KeyValuePair<Key, ItemTree>> Of(HashRange range)
+    internal IEnumerable<KeyValuePair<Key, ItemTree>> Of(HashRange range)
     {
         for (ulong position = Reverse(range.Bits), end = position + (WalkEnd >> range.Depth); position < end;)
         {
@@ -165,6 +165,7 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         }
     }
 
+    /// <summary>Goes through all keys with their items.</summary>
     public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator() => Buckets.SelectMany(bucket => bucket).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
@@ -245,12 +246,12 @@ internal sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
 /// <summary>All hashes that end in the given bits.</summary>
 /// <param name="Bits">The bits.</param>
 /// <param name="Depth">The number of bits, 0 to 31.</param>
-internal readonly record struct HashRange(uint Bits, int Depth)
+public readonly record struct HashRange(uint Bits, int Depth)
 {
-    public bool Contains(Key key) => Contains(key.Hash);
+    internal bool Contains(Key key) => Contains(key.Hash);
 
-    public bool Contains(ulong hash) => ((uint)hash & ((1u << Depth) - 1)) == Bits;
+    internal bool Contains(ulong hash) => ((uint)hash & ((1u << Depth) - 1)) == Bits;
 
     /// <summary>The two ranges that the next bit tells apart.</summary>
-    public HashRange[] Halves() => [new(Bits, Depth + 1), new(Bits | (1u << Depth), Depth + 1)];
+    internal HashRange[] Halves() => [new(Bits, Depth + 1), new(Bits | (1u << Depth), Depth + 1)];
 }

@@ -15,7 +15,7 @@ public abstract class LoggedDelta(byte[] bytes, Key key, int[] slots)
     internal abstract RecordKind Kind { get; }
 
     /// <summary>The slots of the replica ids, indexed by their numbers in the bytes.</summary>
-    internal int[] Slots { get; } = slots;
+    public int[] Slots { get; } = slots;
 
     /// <summary>The number of bytes after version, key and ids. A joined delta takes over at most about this many of them.</summary>
     internal abstract int BodyBytes { get; }

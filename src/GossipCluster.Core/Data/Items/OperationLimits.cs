@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 
 namespace GossipCluster.Core.Data.Items;
 
@@ -49,7 +50,7 @@ public sealed record OperationLimits
     public int IncrementIdsMax { get; init; } = 250_000;
 
     /// <summary>True for the result of <see cref="ForReplacement"/>.</summary>
-    internal bool IsForReplacement { get; private init; }
+    public bool IsForReplacement { get; private init; }
 
     /// <summary>The limits of an <see cref="Operation.Replace"/>, which carries a whole value: a full key and one operation.</summary>
     /// <remarks>Only bytes are limited. Its delta has the same limit, because it must fit into one message between nodes.</remarks>

@@ -11,16 +11,16 @@ namespace GossipCluster.Core.Data.Items;
 /// block := FF varint(length) varint(length of its records) its records, compressed with Brotli
 /// </code>
 /// </remarks>
-internal sealed class PackedRecords(List<Record> records, List<Record> packed) : IReadOnlyList<Record>
+public sealed class PackedRecords(List<Record> records, List<Record> packed) : IReadOnlyList<Record>
 {
     /// <summary>The most bytes of records in all blocks of a proposal.</summary>
     public const int UnpackedBytesMax = 512 << 20;
 
     /// <summary>The most bytes of records in one block.</summary>
-    public const int BlockBytesMax = 1 << 20;
+    internal const int BlockBytesMax = 1 << 20;
 
     /// <summary>Reads and writes any list of records. Without a block, its form is that of <see cref="Forms.ListOf"/>.</summary>
-    public static readonly Form<IReadOnlyList<Record>> Form = new(Read, Write);
+    internal static readonly Form<IReadOnlyList<Record>> Form = new(Read, Write);
 
     // No record has this kind, so a block is refused wherever a record is expected.
     private const RecordKind Block = (RecordKind)0xFF;
@@ -29,13 +29,15 @@ internal sealed class PackedRecords(List<Record> records, List<Record> packed) :
     private const int Quality = 2;
     private const int WindowBits = 20;
 
+    /// <summary>How many records there are.</summary>
     public int Count => records.Count;
 
     private List<Record> Packed => packed;
 
+    /// <summary>The record at a place.</summary>
     public Record this[int index] => records[index];
 
-    public static Record BlockOf(ReadOnlySpan<byte> records)
+    internal static Record BlockOf(ReadOnlySpan<byte> records)
     {
         var block = new WireWriter();
         block.WriteCount(records.Length);
@@ -45,6 +47,7 @@ internal sealed class PackedRecords(List<Record> records, List<Record> packed) :
         return new Record(Block, (byte[])[.. block.Written, .. compressed.AsSpan(0, length)]);
     }
 
+    /// <summary>Goes through the records in their order.</summary>
     public IEnumerator<Record> GetEnumerator() => records.GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
@@ -106,7 +109,7 @@ internal sealed class PackedRecords(List<Record> records, List<Record> packed) :
 }
 
 /// <summary>Packs the records of a proposal while they are drafted, so that its size on the wire is known at each step.</summary>
-internal sealed class RecordPacker
+public sealed class RecordPacker
 {
     // So much travels as it is. Ordinary proposals then cost no compression.
     private const int PlainBytesMax = 1 << 20;
@@ -118,6 +121,7 @@ internal sealed class RecordPacker
     private WireWriter? _block;
     private long _packedBytes;
 
+    /// <summary>How many records were added.</summary>
     public int Count { get; private set; }
 
     /// <summary>The size of the records as they are.</summary>
@@ -126,9 +130,9 @@ internal sealed class RecordPacker
     /// <summary>The size of the packed form, or a little more.</summary>
     public long WireBytes => _packedBytes + (_block?.Length ?? 0);
 
-    public bool HasPacked => _block is not null;
+    internal bool HasPacked => _block is not null;
 
-    public void Add(Record record)
+    internal void Add(Record record)
     {
         Count++;
         Bytes += record.WireBytes;
@@ -139,7 +143,7 @@ internal sealed class RecordPacker
     }
 
     /// <summary>The packed form of all records.</summary>
-    public List<Record> End()
+    internal List<Record> End()
     {
         EndBlock();
         return _packed;

@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Items;
 /// The table also knows which dots of retired ids have new names (<see cref="IdCompaction"/>), so that records with old names can still be read. It
 /// grows by one entry for each incarnation of a node in the partition's group: a thousand restarts take about 60 KB.
 /// </remarks>
-internal sealed class ReplicaTable
+public sealed class ReplicaTable
 {
     // The ids that write now are nearly always the last ones. Comparing with those touches less memory than a dictionary.
     private const int ComparedMax = 6;
@@ -21,25 +21,27 @@ internal sealed class ReplicaTable
     private readonly List<int[]> _alone = [];
     private readonly List<SlotRange> _present = [];
 
+    /// <summary>Creates a table without ids.</summary>
     public ReplicaTable()
     {
     }
 
     /// <summary>Creates a table that shares its slots with another one, and has a copy of its renamings.</summary>
-    public ReplicaTable(ReplicaTable other)
+    internal ReplicaTable(ReplicaTable other)
     {
         (_ids, _slots, _alone, HasRenamings) = (other._ids, other._slots, other._alone, other.HasRenamings);
         foreach (var (slot, renamings) in other._renamings) _renamings[slot] = [.. renamings];
         foreach (var (slot, sources) in other._sources) _sources[slot] = [.. sources];
     }
 
+    /// <summary>The id in a slot.</summary>
     public ReplicaId this[int slot] => _ids[slot];
 
     /// <summary>An array with only this slot, as most deltas need it. Always the same array, so do not change it.</summary>
-    public int[] Alone(int slot) => _alone[slot];
+    internal int[] Alone(int slot) => _alone[slot];
 
     /// <summary>The slot of an id. An unknown id gets a new slot.</summary>
-    public int SlotOf(ReplicaId id)
+    internal int SlotOf(ReplicaId id)
     {
         var slot = Find(id);
         if (slot >= 0) return slot;
@@ -51,7 +53,7 @@ internal sealed class ReplicaTable
     }
 
     /// <summary>The slot of an id; -1 if the id is unknown.</summary>
-    public int Find(ReplicaId id)
+    internal int Find(ReplicaId id)
     {
         for (var slot = _ids.Count - 1; slot >= Math.Max(0, _ids.Count - ComparedMax); slot--)
         {
@@ -62,10 +64,10 @@ internal sealed class ReplicaTable
     }
 
     /// <summary>True if some dots have new names.</summary>
-    public bool HasRenamings { get; private set; }
+    internal bool HasRenamings { get; private set; }
 
     /// <summary>Gives dots of an id new names. Older renamings that lead to these dots now lead to the new names directly.</summary>
-    public void Rename(Renaming renaming)
+    internal void Rename(Renaming renaming)
     {
         if (_sources.TryGetValue(renaming.From, out var sources))
         {
@@ -79,16 +81,16 @@ internal sealed class ReplicaTable
     }
 
     /// <summary>All renamings. Each leads to a current name.</summary>
-    public IEnumerable<Renaming> Renamings => _renamings.Values.SelectMany(list => list);
+    internal IEnumerable<Renaming> Renamings => _renamings.Values.SelectMany(list => list);
 
     /// <summary>Translates a dot to its current name.</summary>
-    public void Resolve(ref int slot, ref long counter)
+    internal void Resolve(ref int slot, ref long counter)
     {
         while (HasRenamings && Find(slot, counter) is { } renaming) (slot, counter) = (renaming.To, renaming.NewNameOf(counter));
     }
 
     /// <summary>Translates consecutive dots to their current names. The result is valid until the next call.</summary>
-    public ReadOnlySpan<SlotRange> Present(in SlotRange dots)
+    internal ReadOnlySpan<SlotRange> Present(in SlotRange dots)
     {
         if (!HasRenamings) return new ReadOnlySpan<SlotRange>(in dots);
         _present.Clear();
@@ -97,7 +99,7 @@ internal sealed class ReplicaTable
     }
 
     /// <summary>Translates consecutive dots to their current names, as ranges.</summary>
-    public void Resolve(SlotRange range, List<SlotRange> into)
+    internal void Resolve(SlotRange range, List<SlotRange> into)
     {
         if (!_renamings.TryGetValue(range.Slot, out var list))
         {
@@ -152,7 +154,7 @@ internal sealed class ReplicaTable
     }
 
     /// <summary>The renaming that covers a dot; null if the dot has kept its name.</summary>
-    public Renaming? Find(int slot, long counter)
+    internal Renaming? Find(int slot, long counter)
     {
         if (!_renamings.TryGetValue(slot, out var list)) return null;
         foreach (var renaming in list)

@@ -5,13 +5,13 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>Names the shares of one writer that each include the one before. A compaction of ids does not rename it.</summary>
 /// <param name="Generation">The generation of the writer's replica id.</param>
 /// <param name="Run">Tells the chains of one id apart, for example before and after its replica was emptied.</param>
-internal readonly record struct Chain(ulong Generation, long Run)
+public readonly record struct Chain(ulong Generation, long Run)
 {
-    public const int WireBytesMin = sizeof(ulong) + 1;
+    internal const int WireBytesMin = sizeof(ulong) + 1;
 
-    public static Chain Read(ref WireReader reader) => new(reader.ReadUInt64(), reader.ReadLong());
+    internal static Chain Read(ref WireReader reader) => new(reader.ReadUInt64(), reader.ReadLong());
 
-    public void Write(WireWriter writer)
+    internal void Write(WireWriter writer)
     {
         writer.WriteUInt64(Generation);
         writer.WriteVarint((ulong)Run);
@@ -22,20 +22,20 @@ internal readonly record struct Chain(ulong Generation, long Run)
 /// <param name="Position">The counter of the first dot of a write. It orders the sums of a chain.</param>
 /// <param name="High">The sum, as far as it fits. For a score, the bits of a double.</param>
 /// <param name="Low">The rest of the sum, in units of 2^64. For a score, a second double with the digits that the first lacks.</param>
-internal readonly record struct Tally(long Position, long High = 0, long Low = 0)
+public readonly record struct Tally(long Position, long High = 0, long Low = 0)
 {
     /// <summary>The sum of a counter. It includes what was reset, so it can outgrow 64 bits.</summary>
-    public Int128 Whole => High + ((Int128)Low << 64);
+    internal Int128 Whole => High + ((Int128)Low << 64);
 
-    public Tally WithWhole(Int128 sum)
+    internal Tally WithWhole(Int128 sum)
     {
         var high = unchecked((long)sum);
         return new Tally(Position, high, (long)((sum - high) >> 64));
     }
 
-    public static Tally Read(ref WireReader reader) => new(reader.ReadLong(), reader.ReadSigned(), reader.ReadSigned());
+    internal static Tally Read(ref WireReader reader) => new(reader.ReadLong(), reader.ReadSigned(), reader.ReadSigned());
 
-    public void Write(WireWriter writer)
+    internal void Write(WireWriter writer)
     {
         writer.WriteVarint((ulong)Position);
         writer.WriteSigned(High);
@@ -53,29 +53,30 @@ internal readonly record struct Tally(long Position, long High = 0, long Low = 0
 /// <param name="Chain">Of all shares of a chain, only the newest counts.</param>
 /// <param name="Total">The sum of the chain with the write that made this share.</param>
 /// <param name="Base">The part of the total that does not count any more.</param>
-internal readonly record struct Share(Chain Chain, Tally Total, Tally Base)
+public readonly record struct Share(Chain Chain, Tally Total, Tally Base)
 {
     private const byte Kind = 3;
 
     /// <summary>True if a reset has seen this share or a later one.</summary>
-    public bool IsReset => Base.Position >= Total.Position;
+    internal bool IsReset => Base.Position >= Total.Position;
 
     /// <summary>True if the payload of a counter's value or of a score is a share with a chain.</summary>
-    public static bool Is(ReadOnlySpan<byte> payload) => payload is [Kind, _, ..];
+    internal static bool Is(ReadOnlySpan<byte> payload) => payload is [Kind, _, ..];
 
+    /// <summary>Reads the payload of a valid item.</summary>
     public static Share Of(ReadOnlySpan<byte> payload)
     {
         var reader = new WireReader(payload);
         return Read(ref reader);
     }
 
-    public static Share Read(ref WireReader reader)
+    internal static Share Read(ref WireReader reader)
     {
         reader.ReadByte();
         return new Share(Chain.Read(ref reader), Tally.Read(ref reader), Tally.Read(ref reader));
     }
 
-    public static bool IsValid(ReadOnlySpan<byte> payload)
+    internal static bool IsValid(ReadOnlySpan<byte> payload)
     {
         if (!Is(payload)) return false;
         var reader = new WireReader(payload);
@@ -84,7 +85,7 @@ internal readonly record struct Share(Chain Chain, Tally Total, Tally Base)
         return reader.AtEnd;
     }
 
-    public void Write(WireWriter writer)
+    internal void Write(WireWriter writer)
     {
         writer.WriteByte(Kind);
         Chain.Write(writer);

@@ -1,7 +1,7 @@
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>Compares two versions of a tree. Nodes that both share are skipped, so the time depends on the size of the change.</summary>
-internal static class TreeDifference
+public static class TreeDifference
 {
     /// <summary>The items whose path and payload are in only one of the trees. Other items at the same paths may be included. Dots are not compared.</summary>
     public static IEnumerable<ItemView> Of(ItemTree one, ItemTree other)

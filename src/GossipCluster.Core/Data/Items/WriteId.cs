@@ -13,7 +13,7 @@ namespace GossipCluster.Core.Data.Items;
 public readonly record struct WriteId(long MadeAt, ulong Number)
 {
     /// <summary>The size of an id in an item, in bytes.</summary>
-    internal const int ByteCount = 12;
+    public const int ByteCount = 12;
 
     private const ulong NumberMask = (1UL << 48) - 1;
     private const ulong NodeBit = 1UL << 47;
@@ -38,31 +38,31 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
     internal bool IsOfNode => (Number & NodeBit) != 0;
 
     /// <inheritdoc cref="NumberOf"/>
-    internal UInt128 AsNumber => ((UInt128)MadeAt << 48) | Number;
+    public UInt128 AsNumber => ((UInt128)MadeAt << 48) | Number;
 
     /// <summary>Writes the form that items contain.</summary>
-    internal void CopyTo(Span<byte> span) => CopyTo(span, AsNumber);
+    public void CopyTo(Span<byte> span) => CopyTo(span, AsNumber);
 
     /// <inheritdoc cref="CopyTo(Span{byte})"/>
     /// <param name="span">At least <see cref="ByteCount"/> bytes.</param>
     /// <param name="number">From <see cref="NumberOf"/>.</param>
-    internal static void CopyTo(Span<byte> span, UInt128 number)
+    public static void CopyTo(Span<byte> span, UInt128 number)
     {
         BinaryPrimitives.WriteUInt32BigEndian(span, (uint)(number >> 64));
         BinaryPrimitives.WriteUInt64BigEndian(span[4..], (ulong)number);
     }
 
     /// <summary>When the id was made, from the form that items contain.</summary>
-    internal static long MadeAtOf(ReadOnlySpan<byte> id) => (long)(BinaryPrimitives.ReadUInt64BigEndian(id) >> 16);
+    public static long MadeAtOf(ReadOnlySpan<byte> id) => (long)(BinaryPrimitives.ReadUInt64BigEndian(id) >> 16);
 
     /// <summary>The form that items contain, as a number.</summary>
-    internal static UInt128 NumberOf(ReadOnlySpan<byte> id) => new(BinaryPrimitives.ReadUInt32BigEndian(id), BinaryPrimitives.ReadUInt64BigEndian(id[4..]));
+    public static UInt128 NumberOf(ReadOnlySpan<byte> id) => new(BinaryPrimitives.ReadUInt32BigEndian(id), BinaryPrimitives.ReadUInt64BigEndian(id[4..]));
 
     /// <summary>The rest of a payload that may begin with 0 and an id.</summary>
-    internal static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> payload) => payload.Length > ByteCount && payload[0] == 0 ? payload[(1 + ByteCount)..] : payload;
+    public static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> payload) => payload.Length > ByteCount && payload[0] == 0 ? payload[(1 + ByteCount)..] : payload;
 
     /// <summary>Returns the id of the write that made an item, in the form that items contain; empty if the write had none.</summary>
-    internal static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)
+    public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)
     {
         var node = ItemPath.LastNodeOf(path, out var type);
         if (path[node] == ItemPath.Write) return path[(node + 1)..];

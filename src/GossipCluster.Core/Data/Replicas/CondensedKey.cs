@@ -46,7 +46,7 @@ internal sealed class CondensedKey : KeyWalk
         return await KeyScan.VisibleOf(editor.Apply(), names, now, slicer);
     }
 
-    protected override Slicer.Pause Visit(Slicer slicer, long bytes) => _editor?.Visit(bytes) ?? slicer.Visit(bytes);
+    private protected override Slicer.Pause Visit(Slicer slicer, long bytes) => _editor?.Visit(bytes) ?? slicer.Visit(bytes);
 
     /// <summary>The own notes of a type, and what follows them, are not visited.</summary>
     protected override bool EndsAt(ReadOnlySpan<byte> path) =>
@@ -76,5 +76,5 @@ internal sealed class CondensedKey : KeyWalk
         foreach (ref readonly var record in tree.From([tree.RootByte, ItemPath.Life])) editor.Add(ItemEdit.Add(record));
     }
 
-    private static bool MayHaveRun(ItemTree tree) => tree.Root is ItemTree.Branch && TypeDefinition.Of(tree.Type).HasIncrements;
+    private static bool MayHaveRun(ItemTree tree) => tree.Root is ItemTree.Branch && TypeDefinition.Of(tree.Type).Policy.HasIncrements;
 }

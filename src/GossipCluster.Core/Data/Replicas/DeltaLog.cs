@@ -11,13 +11,13 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <c>deltaBytesMax</c>, the oldest entries lose their deltas and keep their keys: a peer that lacks them receives the state of the key.
 /// Beyond <c>entriesMax</c>, the oldest entries are removed: a peer that lacks them needs a full transfer.
 /// </remarks>
-internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entriesMax)
+public sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entriesMax)
 {
     /// <summary>The approximate size of an entry without its delta, in bytes.</summary>
-    public const int EntryBytes = 120;
+    internal const int EntryBytes = 120;
 
     /// <summary>The approximate memory that an entry takes, apart from the bytes of its delta.</summary>
-    public const int EntryHeapBytes = 380;
+    internal const int EntryHeapBytes = 380;
 
     // A range of dots takes half the memory of an entry. Nearly every entry has one range.
     private const long RangesPerEntryMax = 2;
@@ -37,31 +37,31 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     public DotSet.Builder Unlogged { get; } = new();
 
     /// <summary>Dots that every primary is known to have had. A delta can be sent without them: rule 8 (causal order).</summary>
-    public DotSet.Builder Stable { get; } = new();
+    internal DotSet.Builder Stable { get; } = new();
 
     /// <summary>Dots whose deltas were shed, and that no peer has reported since. An early copy among them may be only here.</summary>
-    public DotSet.Builder Unconfirmed { get; } = new();
+    internal DotSet.Builder Unconfirmed { get; } = new();
 
-    public int EntryCount { get; private set; }
+    internal int EntryCount { get; private set; }
 
-    public long DeltaBytes { get; private set; }
+    internal long DeltaBytes { get; private set; }
 
     /// <summary>The approximate size of the entries.</summary>
-    public long Bytes => DeltaBytes + ((long)EntryCount * EntryBytes);
+    internal long Bytes => DeltaBytes + ((long)EntryCount * EntryBytes);
 
     /// <summary>Like <see cref="Bytes"/>, with the keys, the objects of the deltas and the indexes.</summary>
-    public long HeapBytes => DeltaBytes + ((long)EntryCount * EntryHeapBytes);
+    internal long HeapBytes => DeltaBytes + ((long)EntryCount * EntryHeapBytes);
 
     /// <summary>How many entries lost their delta, and how many were removed, because of the limits. Since the start.</summary>
-    public (long Deltas, long Entries) Shed { get; private set; }
+    internal (long Deltas, long Entries) Shed { get; private set; }
 
     /// <summary>How often a dot was neither in the log nor known to be missing from it. If it is not 0, there is a bug.</summary>
-    public long Holes { get; set; }
+    internal long Holes { get; set; }
 
-    public LogEntry? Newest { get; private set; }
+    internal LogEntry? Newest { get; private set; }
 
     /// <summary>Sets the priorities of bucket types, 0 by default. Peers receive keys with a higher one first.</summary>
-    public void Prioritize(ImmutableDictionary<string, int> priorities)
+    internal void Prioritize(ImmutableDictionary<string, int> priorities)
     {
         _priorities = priorities.IsEmpty ? null : priorities;
         Array.Clear(_countOfPriority);
@@ -69,14 +69,14 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     }
 
     /// <summary>The priorities that occur in the log, highest first.</summary>
-    public IEnumerable<int> Priorities() =>
+    internal IEnumerable<int> Priorities() =>
         Enumerable.Sequence(Replica.PriorityMax, 0, -1).Where(priority => _countOfPriority[priority] > 0);
 
     /// <summary>Starts a search, see <see cref="LogEntry.Mark"/>.</summary>
-    public int NextMark() => ++_mark;
+    internal int NextMark() => ++_mark;
 
     /// <summary>The entries that belong to keys, so without id compactions.</summary>
-    public IEnumerable<LogEntry> OldestFirst()
+    internal IEnumerable<LogEntry> OldestFirst()
     {
         for (var entry = _oldest; entry is not null; entry = entry.Newer)
         {
@@ -99,7 +99,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     }
 
     /// <summary>The dots of the entries of a key. Gives these entries the mark, if there is one.</summary>
-    public DotSet DotsOf(Key key, int? mark = null)
+    internal DotSet DotsOf(Key key, int? mark = null)
     {
         var dots = new DotSet.Builder();
         for (var entry = NewestOf(key); entry is not null; entry = entry.OlderOfKey)
@@ -112,7 +112,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     }
 
     /// <summary>True if a peer, or every primary, has each dot that the log does not have.</summary>
-    public bool IsEnoughFor(DotSet peer)
+    internal bool IsEnoughFor(DotSet peer)
     {
         foreach (var (replica, first, last) in Unlogged.ToSet())
         {
@@ -124,10 +124,10 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     }
 
     /// <summary>The newest entry of a key. <see cref="LogEntry.OlderOfKey"/> leads to the older ones.</summary>
-    public LogEntry? NewestOf(Key key) => _newestOfKey.GetValueOrDefault(key);
+    internal LogEntry? NewestOf(Key key) => _newestOfKey.GetValueOrDefault(key);
 
     /// <summary>Appends an entry, and makes room for it.</summary>
-    public void Append(LogEntry entry)
+    internal void Append(LogEntry entry)
     {
         foreach (var range in entry.Ranges) Slot(range.Slot).Add(range.First, range.Last, entry);
         entry.AliveRanges = entry.Ranges.Length;
@@ -154,20 +154,20 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     }
 
     /// <summary>Removes the oldest entries until the others take so many <see cref="HeapBytes"/>.</summary>
-    public void Shorten(long heapBytesMax)
+    internal void Shorten(long heapBytesMax)
     {
         while (HeapBytes > heapBytesMax) Forget(_oldest!, isShed: true);
     }
 
     /// <summary>Finds the entry of a dot and the end of its range; null if the log does not have the dot.</summary>
-    public LogEntry? Find(int slot, long counter, out long last)
+    internal LogEntry? Find(int slot, long counter, out long last)
     {
         last = 0;
         return slot < _slots.Count ? _slots[slot].Find(counter, out last) : null;
     }
 
     /// <summary>Records that every primary has these durable dots. Their entries go, and later deltas are sent without them.</summary>
-    public void Trim(DotSet knownToAll)
+    internal void Trim(DotSet knownToAll)
     {
         if (Stable.Dominates(knownToAll)) return;
         Stable.Add(knownToAll);
@@ -180,7 +180,7 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     }
 
     /// <summary>Moves entries to the new names of their dots.</summary>
-    public void Rename(Renaming renaming)
+    internal void Rename(Renaming renaming)
     {
         if (renaming.From >= _slots.Count) return;
         foreach (var (first, last, entry) in _slots[renaming.From].Take(renaming.First, renaming.Last))
@@ -201,12 +201,12 @@ internal sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entrie
     }
 
     /// <summary>Removes all entries of a key.</summary>
-    public void RemoveKey(Key key)
+    internal void RemoveKey(Key key)
     {
         while (_newestOfKey.TryGetValue(key, out var entry)) Forget(entry, isShed: false);
     }
 
-    public void Clear()
+    internal void Clear()
     {
         _slots.Clear();
         _newestOfKey.Clear();

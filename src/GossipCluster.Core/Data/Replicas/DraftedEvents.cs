@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Types;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>The events of the request that is being drafted. They are reported only if its proposal is chosen.</summary>
-internal sealed class DraftedEvents
+public sealed class DraftedEvents
 {
     // A rollback keeps these, because the keys have expired anyway.
     private List<KeyEvent>? _expiries;
@@ -12,8 +12,9 @@ internal sealed class DraftedEvents
     /// <summary>The number of events of writes.</summary>
     public int Count => _writes?.Count ?? 0;
 
-    public void AddExpiry(KeyEvent expiry) => (_expiries ??= []).Add(expiry);
+    internal void AddExpiry(KeyEvent expiry) => (_expiries ??= []).Add(expiry);
 
+    /// <summary>Adds the events of one more write.</summary>
     public void Add(IEnumerable<KeyEvent> events) => (_writes ??= []).AddRange(events);
 
     /// <summary>A copy of the events of writes, without the first ones.</summary>
@@ -26,14 +27,14 @@ internal sealed class DraftedEvents
     }
 
     /// <summary>Ends a request, and returns its events; null if there are none.</summary>
-    public IReadOnlyList<KeyEvent>? Take()
+    internal IReadOnlyList<KeyEvent>? Take()
     {
         var all = _expiries is null ? _writes : [.. _expiries, .. _writes ?? []];
         Clear();
         return all;
     }
 
-    public void Clear()
+    internal void Clear()
     {
         _expiries = null;
         _writes = null;

@@ -9,14 +9,14 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>A moment between two operations of a batch: so many deltas were drafted, and these dots were free.</summary>
-internal readonly record struct Savepoint(int DeltaCount, long NextCounter, DotSet VoidDots, int EventCount);
+public readonly record struct Savepoint(int DeltaCount, long NextCounter, DotSet VoidDots, int EventCount);
 
 /// <summary>Runs operations on top of a replica's durable state without changing the replica. The result is a proposal.</summary>
 /// <remarks>
 /// Drafts have a replica id of their own. With the replica's id, a draft and a plain increment could both replace one share of a counter.
 /// They share the replica's buffers, so it must stage nothing while an operation runs.
 /// </remarks>
-internal sealed class Drafts
+public sealed class Drafts
 {
     private readonly Replica _replica;
     private readonly PendingChanges _changes;
@@ -28,7 +28,7 @@ internal sealed class Drafts
     private RecordPacker _packer = new();
     private long _discardedCount;
 
-    public Drafts(Replica replica, ReplicaId id, DeltaBuilder delta)
+    internal Drafts(Replica replica, ReplicaId id, DeltaBuilder delta)
     {
         (_replica, _changes) = (replica, new PendingChanges(replica.Durable, id));
         _join = new KeyJoin(replica.Table, _changes, queues: null);
@@ -43,19 +43,25 @@ internal sealed class Drafts
     /// <summary>The deltas of the batch so far.</summary>
     public IReadOnlyList<Delta> Deltas => _deltas;
 
+    /// <summary>The present end of the drafts, to which they can be rolled back.</summary>
     public Savepoint Savepoint => new(_deltas.Count, _changes.Own.Next, _changes.Own.Void, Events.Count);
 
+    /// <summary>What the drafts will report once they are chosen.</summary>
     public DraftedEvents Events { get; } = new();
 
+    /// <inheritdoc cref="LocalWrites.Workspaces"/>
     public FeatureList<IWorkspace> Workspaces => _writes.Workspaces;
 
     /// <inheritdoc cref="OperationStager.GuardBytes"/>
-    public long GuardBytes => _writes.GuardBytes;
+    internal long GuardBytes => _writes.GuardBytes;
 
+    /// <summary>The options of the replica.</summary>
     public ReplicaOptions Options => _replica.Options;
 
+    /// <summary>The replica ids of the slots.</summary>
     public ReplicaTable Table => _replica.Table;
 
+    /// <summary>The replica without the drafts.</summary>
     public DurableState Durable => _replica.Durable;
 
     /// <summary>Names the present draft. While the name stays the same, <see cref="Deltas"/> only grows.</summary>
@@ -82,6 +88,7 @@ internal sealed class Drafts
     /// <summary>The size that they had before the batch.</summary>
     public int DurableBytesOf(Key key) => _replica.Durable.TreeOf(key).ByteCount;
 
+    /// <summary>The items of a key, with all drafted changes.</summary>
     public ItemTree TreeOf(Key key) => _changes.TreeOf(key);
 
     /// <summary>True if a key has a value, even one that has expired.</summary>
@@ -94,7 +101,7 @@ internal sealed class Drafts
     public Key HomeOf(Key name) => name.IsAtomic ? Aliases.HomeOf(name, _treeOf) : name;
 
     /// <summary>Makes a key the home of a name. The caller must keep the cycles of <see cref="Aliases"/> closed.</summary>
-    public async Sliced SetName(Key key, Key name, Slicer slicer)
+    internal async Sliced SetName(Key key, Key name, Slicer slicer)
     {
         var tree = _writes.Start(key);
         Aliases.Stage(_delta, key, tree, name);
@@ -116,7 +123,7 @@ internal sealed class Drafts
     }
 
     /// <summary>Discards what was drafted after a savepoint. The earlier deltas of the batch are joined again.</summary>
-    public async Sliced RollBack(Savepoint to, Slicer slicer)
+    internal async Sliced RollBack(Savepoint to, Slicer slicer)
     {
         Events.Truncate(to.EventCount);
         if (to.DeltaCount == _deltas.Count) return;
@@ -130,7 +137,7 @@ internal sealed class Drafts
     }
 
     /// <summary>Begins a batch. Each earlier proposal must be durable in the replica, or ended for good.</summary>
-    public void Start()
+    internal void Start()
     {
         var own = _changes.Own;
         Events.Clear();
@@ -153,7 +160,7 @@ internal sealed class Drafts
     }
 
     /// <summary>Runs an operation. It sees the effects of those before it.</summary>
-    public async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext context, Slicer slicer)
+    internal async Sliced<StageResult> Run(DataType type, Key key, Operation operation, WriteContext context, Slicer slicer)
     {
         var result = await _writes.Stage(type, key, operation, context, slicer);
         if (result.Delta is { } delta) _deltas.Add(delta);
@@ -162,7 +169,7 @@ internal sealed class Drafts
     }
 
     /// <inheritdoc cref="ReplicaFeed.ValueStateOf"/>
-    public async Sliced<Record> ValueStateOf(Key name, long now, Slicer slicer)
+    internal async Sliced<Record> ValueStateOf(Key name, long now, Slicer slicer)
     {
         var items = _replica.Durable.ForWholeRead(_changes.TreeOf(HomeOf(name)), now);
         var visible = await CondensedKey.VisibleOf(items, _replica.Table, now, slicer);
@@ -170,7 +177,7 @@ internal sealed class Drafts
     }
 
     /// <summary>Ends a batch. Returns its deltas, and the proposal that has them.</summary>
-    public (Proposal Proposal, List<Delta> Deltas) End(Term term, long sequence, long refusedUpTo)
+    internal (Proposal Proposal, List<Delta> Deltas) End(Term term, long sequence, long refusedUpTo)
     {
         var deltas = _deltas;
         List<Record> plain = [];
@@ -187,7 +194,7 @@ internal sealed class Drafts
     }
 
     /// <summary>Frees the indexes of keys that were not used for a long time.</summary>
-    public void ForgetIdle() => _writes.ForgetIdle(_replica.Now());
+    internal void ForgetIdle() => _writes.ForgetIdle(_replica.Now());
 
     private void Discard()
     {

@@ -15,7 +15,7 @@ public sealed record ExportedValue(Key Key, DataValue Value, DateTimeOffset? Exp
     public int Leaf { get; private init; }
 
     /// <summary>The visible items of the key, for a feature that stores more than the value.</summary>
-    internal (ItemTree Tree, ReplicaTable Table) Items { get; private init; }
+    public (ItemTree Tree, ReplicaTable Table) Items { get; private init; }
 
     /// <summary>Reads a chunk, for readers that have no replica. Empty if it is malformed.</summary>
     public static IEnumerable<ExportedValue> AllIn(Record chunk)

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Something that a feature computes from the durable keys of a replica, such as an index. It is never stored or sent.</summary>
-internal interface IDerivedData
+public interface IDerivedData
 {
     /// <summary>The approximate memory that it takes.</summary>
     long Bytes { get; }

@@ -7,15 +7,16 @@ namespace GossipCluster.Core.Data.Replicas;
 internal readonly record struct FoundExpiry(Key Key, KeyEvent Event, long FoundAt);
 
 /// <summary>Makes the events for the expiries and evictions of one replica. Each is null if nobody wants it.</summary>
-internal sealed class KeyEnds(DurableState durable)
+public sealed class KeyEnds(DurableState durable)
 {
     /// <summary>So many milliseconds after a replica has found an expiry, it has reported it or given up.</summary>
-    public const long ReportTime = 30_000;
+    internal const long ReportTime = 30_000;
 
+    /// <summary>Null if this node reports no events of keys.</summary>
     public IKeyEventSink? Sink { get; } = durable.Options.Features.Find<IKeyEventSink>();
 
     /// <summary>Null unless the items are those of a value that has expired as a whole.</summary>
-    public KeyEvent? ExpiryOf(Key key, ItemTree tree, long now)
+    internal KeyEvent? ExpiryOf(Key key, ItemTree tree, long now)
     {
         if (NotesIfWanted(key, tree, now) is not { } notes) return null;
 
@@ -40,7 +41,7 @@ internal sealed class KeyEnds(DurableState durable)
     }
 
     /// <summary>The event for a key that is about to be evicted. It may have expired already.</summary>
-    public KeyEvent? EvictionOf(Key key, ItemTree tree, long now)
+    internal KeyEvent? EvictionOf(Key key, ItemTree tree, long now)
     {
         if (NotesIfWanted(key, tree, now) is not { } notes) return null;
         if (!ValueReader.Exists(tree, notes)) return FreshExpiryOf(key, tree, now);
@@ -48,7 +49,7 @@ internal sealed class KeyEnds(DurableState durable)
         return new KeyEvent(Aliases.NameOf(key, tree), KeyEvent.Evicted, notes.Life?.From ?? ValueReader.EndOf(tree, notes));
     }
 
-    public void Report(KeyEvent? end)
+    internal void Report(KeyEvent? end)
     {
         if (end is { } known) Sink!.Report([known]);
     }

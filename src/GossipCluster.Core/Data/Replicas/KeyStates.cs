@@ -16,12 +16,13 @@ namespace GossipCluster.Core.Data.Replicas;
 /// lack dots that it now needs, and removed data could return.
 /// <para>Only version 2 has kept dots: see <see cref="KeyDifference"/>.</para>
 /// </remarks>
-internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] Entries)
+public sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] Entries)
 {
-    public const byte VersionWithKeptDots = 2;
+    internal const byte VersionWithKeptDots = 2;
 
     private const byte Version = 1;
 
+    /// <summary>Reads bytes that need not be trusted. Their replica ids get slots in the table.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> bytes, ReplicaTable table, [NotNullWhen(true)] out KeyStates? states, out WireError error)
     {
         var input = new WireCursor(bytes);
@@ -31,7 +32,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
     }
 
     /// <summary>Encodes the state of one key for a reader. It lists no dots, so no replica accepts it.</summary>
-    public static Sliced<Record> ForReader(Key key, ItemTree tree, DotSet clock, ReplicaTable table, Slicer slicer)
+    internal static Sliced<Record> ForReader(Key key, ItemTree tree, DotSet clock, ReplicaTable table, Slicer slicer)
     {
         var states = new Builder(table, clock, DotSet.Empty);
         states.Add(key, tree, DotSet.Empty);
@@ -39,7 +40,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
     }
 
     /// <summary>Returns null if the input is malformed. The cursor then has the error.</summary>
-    public static async Sliced<KeyStates?> Read(WireCursor input, ReplicaTable table, Slicer slicer)
+    internal static async Sliced<KeyStates?> Read(WireCursor input, ReplicaTable table, Slicer slicer)
     {
         var head = input.Open();
         var version = head.ReadByte();
@@ -69,7 +70,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
     /// <param name="table">The replica ids of the slots.</param>
     /// <param name="kept">The dots of further live items of the peer, which this replica has seen. The method adds to it.</param>
     /// <returns>False if the peer has an item whose dot is not in its clock.</returns>
-    public static async Sliced<bool> Join(
+    internal static async Sliced<bool> Join(
         KeyEditor key, DotSet.Builder seen, ItemTree peerItems, DotSet peerClock, ReplicaTable table, DotBitmap? kept = null)
     {
         var (own, isCovered) = (key.Apply(), true);
@@ -102,7 +103,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
     }
 
     /// <summary>Puts the header before encoded entries.</summary>
-    public static Record RecordOf(byte version, LocalIds ids, DotSet clock, DotSet basis, int count, ReadOnlySpan<byte> entries)
+    internal static Record RecordOf(byte version, LocalIds ids, DotSet clock, DotSet basis, int count, ReadOnlySpan<byte> entries)
     {
         var clocks = new WireWriter(128);
         ids.WriteDots(clocks, clock);
@@ -122,7 +123,7 @@ internal sealed record KeyStates(DotSet Clock, DotSet Basis, KeyStates.Entry[] E
     public readonly record struct Entry(Key Key, DotSet Dots, ItemTree Items)
     {
         /// <summary>The dots of live items that are left out, because they are in the basis; null if the entry has all items.</summary>
-        public DotBitmap? Kept { get; init; }
+        internal DotBitmap? Kept { get; init; }
     }
 
     /// <summary>Builds one record of key states.</summary>

@@ -6,7 +6,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Turns the operations that this replica coordinates into deltas, and stages them.</summary>
-internal sealed class LocalWrites
+public sealed class LocalWrites
 {
     // More counters than one delta can use. Only a faulty or hostile peer can bring a counter so close to the limit.
     private const long CountersLeftMin = 1 << 24;
@@ -18,31 +18,33 @@ internal sealed class LocalWrites
     private readonly OperationStager _stager;
     private bool _hasUsedBuffers;
 
-    public LocalWrites(DurableState durable, PendingChanges pending, KeyJoin join, DeltaBuilder delta, SettledItems settled)
+    internal LocalWrites(DurableState durable, PendingChanges pending, KeyJoin join, DeltaBuilder delta, SettledItems settled)
     {
         (_durable, _pending, _join, _delta) = (durable, pending, join, delta);
         _stager = new OperationStager(durable.Table, delta, settled, pending.Clock, durable.Log.Stable, durable.Options.ShareRules);
         _stager.Ids.Limits = durable.Options.Limits;
     }
 
-    public FeatureList<IWorkspace> Workspaces { get; private set; } = new();
+    internal FeatureList<IWorkspace> Workspaces { get; private set; } = new();
 
+    /// <summary>The replica without its staged changes.</summary>
     public DurableState Durable => _durable;
 
+    /// <summary>The changes that are not durable yet.</summary>
     public PendingChanges Pending => _pending;
 
     /// <summary>The dots that the next delta gets.</summary>
     public DotSource Dots => _pending.Own.Source;
 
     /// <inheritdoc cref="OperationStager.GuardBytes"/>
-    public long GuardBytes => _stager.GuardBytes;
+    internal long GuardBytes => _stager.GuardBytes;
 
     /// <summary>True if nothing was added to the delta since <see cref="Start"/>.</summary>
-    public bool IsDeltaEmpty => _delta.IsEmpty;
+    internal bool IsDeltaEmpty => _delta.IsEmpty;
 
     private int ReplacementBytesMax => _durable.Options.Limits.ForReplacement().OperationBytesMax;
 
-    public Sliced<StageResult> Stage(DataType type, Key key, Operation operation, in WriteContext context, Slicer slicer)
+    internal Sliced<StageResult> Stage(DataType type, Key key, Operation operation, in WriteContext context, Slicer slicer)
     {
         var tree = Start(key, operation.WithoutConditions() is Operation.Replace ? ReplacementBytesMax : int.MaxValue);
         var own = _pending.Own;
@@ -51,7 +53,7 @@ internal sealed class LocalWrites
 
         // Plain adds, increments and assignments ignore the context.
         var definition = TypeDefinition.Of(type);
-        var isObserving = context.Observed is not null && (operation.Removes || operation is Procedure || definition.WritesAfterBarrier);
+        var isObserving = context.Observed is not null && (operation.Removes || operation is Procedure || definition.Policy.WritesAfterBarrier);
         var observed = isObserving ? _durable.Table.Resolve(context.Observed!) : null;
         var missing = observed is null ? DotSet.Empty : _pending.Unseen(observed);
         if (!missing.IsEmpty && !context.AcceptsUnseen)
@@ -66,8 +68,8 @@ internal sealed class LocalWrites
             return new StageResult(null, new OperationError(OperationProblem.TooLarge, UsedUp, type), null);
         }
 
-        if (definition.WritesAfterBarrier) missing = DotSet.Empty;
-        observed = definition.LimitOfRemoves(observed, _stager);
+        if (definition.Policy.WritesAfterBarrier) missing = DotSet.Empty;
+        if (definition.OwnRemoves is { } removes) observed = removes.LimitOfRemoves(observed, _stager);
         var building = operation is Procedure procedure
             ? procedure.Stage(this, key, tree, context, slicer)
             : WithoutResult(_stager.Stage(tree, type, operation, context with { Observed = observed }, own.Source, missing, slicer));
@@ -77,7 +79,7 @@ internal sealed class LocalWrites
 
     /// <summary>Runs a procedure that only reads, on the durable state of a key. Stages nothing, and may be called at any time.</summary>
     /// <remarks>The caller must have waited for <see cref="WriteContext.Observed"/>. After a pause it still reads the same state.</remarks>
-    public Sliced<StageResult> RunReads(Key key, Procedure procedure, in WriteContext context, Slicer slicer)
+    internal Sliced<StageResult> RunReads(Key key, Procedure procedure, in WriteContext context, Slicer slicer)
     {
         var tree = _durable.TreeOf(key);
         if (Contradiction(key, tree, procedure.Type!.Value, procedure) is { } error) return new StageResult(null, error, null);
@@ -96,13 +98,13 @@ internal sealed class LocalWrites
     }
 
     /// <inheritdoc cref="IWorkspace.ForgetIdle"/>
-    public void ForgetIdle(long now)
+    internal void ForgetIdle(long now)
     {
         foreach (var workspace in Workspaces.All) workspace.ForgetIdle(now, _pending.TreeOf);
     }
 
     /// <summary>Starts a delta, and returns the staged items of its key.</summary>
-    public ItemTree Start(Key key, int bytesMax = int.MaxValue)
+    internal ItemTree Start(Key key, int bytesMax = int.MaxValue)
     {
         _pending.RequireOpen();
         _delta.Start(_pending.Own.Slot, bytesMax);
@@ -111,7 +113,7 @@ internal sealed class LocalWrites
     }
 
     /// <summary>Stages what was added to the delta since <see cref="Start"/>; null if that is nothing.</summary>
-    public async Sliced<Delta?> End(Key key, ItemTree tree, Slicer slicer)
+    internal async Sliced<Delta?> End(Key key, ItemTree tree, Slicer slicer)
     {
         if (_delta.IsEmpty) return null;
         var delta = _delta.Build(key, _pending.Own.Next);
@@ -121,7 +123,7 @@ internal sealed class LocalWrites
     }
 
     /// <summary>Frees large buffers. A node has many replicas, and each would keep as much memory as its largest write needed.</summary>
-    public void Release()
+    internal void Release()
     {
         if (!_hasUsedBuffers) return;
         _hasUsedBuffers = false;

@@ -4,13 +4,13 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>What the log has for some dots: their key and, while there is room, their delta.</summary>
-internal class LogEntry
+public class LogEntry
 {
     // Nearly always there is one range. Only more ranges need an array.
     private readonly SlotRange[]? _ranges;
     private SlotRange _range;
 
-    public LogEntry(Key key, LoggedDelta? delta, ReadOnlySpan<SlotRange> ranges)
+    internal LogEntry(Key key, LoggedDelta? delta, ReadOnlySpan<SlotRange> ranges)
     {
         Key = key;
         Delta = delta;
@@ -18,34 +18,35 @@ internal class LogEntry
         else _ranges = ranges.ToArray();
     }
 
+    /// <summary>The key that has changed.</summary>
     public Key Key { get; }
 
-    public LoggedDelta? Delta { get; set; }
+    internal LoggedDelta? Delta { get; set; }
 
     /// <summary>The record of an id compaction, which belongs to no key. Null in all other entries.</summary>
     public virtual Record? IdCompaction => null;
 
     /// <summary>The dots that this entry added to the clock.</summary>
-    public ReadOnlySpan<SlotRange> Ranges => _ranges ?? new ReadOnlySpan<SlotRange>(in _range);
+    internal ReadOnlySpan<SlotRange> Ranges => _ranges ?? new ReadOnlySpan<SlotRange>(in _range);
 
-    public int AliveRanges { get; set; }
+    internal int AliveRanges { get; set; }
 
     /// <summary>The priority of the entry. Peers receive entries with a higher priority first.</summary>
-    public int Priority { get; set; }
+    internal int Priority { get; set; }
 
     /// <summary>The number of the last search that took this entry, so that no search takes it twice.</summary>
-    public int Mark { get; set; }
+    internal int Mark { get; set; }
 
-    public LogEntry? Older { get; set; }
+    internal LogEntry? Older { get; set; }
 
-    public LogEntry? Newer { get; set; }
+    internal LogEntry? Newer { get; set; }
 
-    public LogEntry? OlderOfKey { get; set; }
+    internal LogEntry? OlderOfKey { get; set; }
 
-    public LogEntry? NewerOfKey { get; set; }
+    internal LogEntry? NewerOfKey { get; set; }
 
     /// <summary>Gives one of the ranges a new name.</summary>
-    public void Rename(SlotRange from, SlotRange to)
+    internal void Rename(SlotRange from, SlotRange to)
     {
         if (_range == from) _range = to;
         for (var i = 0; i < _ranges?.Length; i++)
@@ -55,7 +56,7 @@ internal class LogEntry
     }
 
     /// <summary>True if a clock has all dots of this entry.</summary>
-    public bool IsIn(DotSet clock, ReplicaTable table)
+    internal bool IsIn(DotSet clock, ReplicaTable table)
     {
         foreach (var range in Ranges)
         {
@@ -71,7 +72,7 @@ internal class LogEntry
         return true;
     }
 
-    public void AddDotsTo(DotSet.Builder dots, ReplicaTable table)
+    internal void AddDotsTo(DotSet.Builder dots, ReplicaTable table)
     {
         foreach (var range in Ranges) dots.Add(table[range.Slot], range.First, range.Last);
     }

@@ -7,35 +7,35 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>What is staged on top of the durable state: the batch being gathered, and the batches on their way to the disk.</summary>
-internal sealed class PendingChanges(DurableState durable, ReplicaId self)
+public sealed class PendingChanges(DurableState durable, ReplicaId self)
 {
     private readonly List<Batch> _inFlight = [];
     private Batch? _committed;
     private Batch.Contents? _spare;
 
-    public DurableState Durable => durable;
+    internal DurableState Durable => durable;
 
-    public OwnDots Own { get; } = new(durable, self);
+    internal OwnDots Own { get; } = new(durable, self);
 
-    public Batch Gathering { get; private set; } = new(1, new Batch.Contents());
+    internal Batch Gathering { get; private set; } = new(1, new Batch.Contents());
 
     /// <summary>The clock when everything staged is durable. Never send it to a peer or client: rule 5 (durable before sent).</summary>
     public DotSet.Builder Clock { get; } = new();
 
     /// <summary>Pauses large changes. During a pause the replica can be read, committed and aborted, but not staged or sealed.</summary>
-    public Slicer Slicer { get; } = new(durable.Options.SliceBytes);
+    internal Slicer Slicer { get; } = new(durable.Options.SliceBytes);
 
     /// <summary>True from the start of staging a record that may change every key until it is committed, refused or aborted.</summary>
-    public bool IsRewriting { get; set; }
+    internal bool IsRewriting { get; set; }
 
     /// <summary>True while the replica is rebuilt from its disk. Whatever is staged then is committed, or the replica is dropped.</summary>
-    public bool IsReplaying { get; set; }
+    internal bool IsReplaying { get; set; }
 
     /// <summary>The number of the newest batch that is not empty and not durable yet; null if everything is durable.</summary>
-    public long? LastNumber => !Gathering.IsEmpty ? Gathering.Number : _inFlight.Count > 0 ? Gathering.Number - 1 : null;
+    internal long? LastNumber => !Gathering.IsEmpty ? Gathering.Number : _inFlight.Count > 0 ? Gathering.Number - 1 : null;
 
     /// <inheritdoc cref="Batch.HeapBytes"/>
-    public long HeapBytes
+    internal long HeapBytes
     {
         get
         {
@@ -45,10 +45,10 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
         }
     }
 
-    public IEnumerable<Key> ChangedKeys => _inFlight.Append(Gathering).SelectMany(batch => batch.ChangedKeys);
+    internal IEnumerable<Key> ChangedKeys => _inFlight.Append(Gathering).SelectMany(batch => batch.ChangedKeys);
 
     /// <summary>The state of voters, including everything that is staged.</summary>
-    public VoterState Voters
+    internal VoterState Voters
     {
         get
         {
@@ -71,21 +71,21 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     }
 
     /// <summary>The ballot of a bucket type, including everything that is staged; null if there is none.</summary>
-    public Ballot? BallotOf(string type)
+    internal Ballot? BallotOf(string type)
     {
         var ballot = Gathering.Ballots?.GetValueOrDefault(type);
         for (var i = _inFlight.Count - 1; i >= 0; i--) ballot ??= _inFlight[i].Ballots?.GetValueOrDefault(type);
         return ballot ?? durable.Ballots.GetValueOrDefault(type);
     }
 
-    public void StageVoters(VoterState voters)
+    internal void StageVoters(VoterState voters)
     {
         RequireOpen();
         Gathering.Add(voters);
     }
 
     /// <summary>Returns null, or why a record from the disk is refused.</summary>
-    public WireError? ReplayVoters(Record record)
+    internal WireError? ReplayVoters(Record record)
     {
         if (!VoterState.Form.TryRead(record.Bytes.Span, out var voters, out var error)) return error;
         StageVoters(voters);
@@ -93,10 +93,10 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     }
 
     /// <summary>True if a dot is durable or staged. It must have its current name.</summary>
-    public bool HasSeen(int slot, long counter) => Clock.Contains(durable.Table[slot], counter);
+    internal bool HasSeen(int slot, long counter) => Clock.Contains(durable.Table[slot], counter);
 
     /// <summary>True if all these dots are durable or staged. They may have old names.</summary>
-    public bool HasSeenAll(SlotRange dots)
+    internal bool HasSeenAll(SlotRange dots)
     {
         foreach (var present in durable.Table.Present(dots))
         {
@@ -107,10 +107,10 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     }
 
     /// <summary>Those of the dots that are neither durable nor staged.</summary>
-    public DotSet Unseen(DotSet dots) => Clock.Dominates(dots) ? DotSet.Empty : dots.Except(Clock.ToSet());
+    internal DotSet Unseen(DotSet dots) => Clock.Dominates(dots) ? DotSet.Empty : dots.Except(Clock.ToSet());
 
     /// <summary>Refuses to stage anything during a pause, or while a change of the whole replica would invalidate it.</summary>
-    public void RequireOpen()
+    internal void RequireOpen()
     {
         if (Slicer.IsPaused) throw new InvalidOperationException("Nothing can be staged while other work on the replica is paused.");
         if ((_inFlight is [var oldest, ..] ? oldest : Gathering) is not { IsAlone: true } alone) return;
@@ -118,13 +118,13 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
             $"Nothing can be staged while a record of kind {alone.Records[0].Kind} is pending. Try again when it is durable.");
     }
 
-    public void RequireNothingPending(RecordKind kind)
+    internal void RequireNothingPending(RecordKind kind)
     {
         if (LastNumber is not null)
             throw new InvalidOperationException($"A record of kind {kind} can only be staged while nothing else is pending.");
     }
 
-    public Batch Seal()
+    internal Batch Seal()
     {
         if (Slicer.IsPaused) throw new InvalidOperationException("A batch cannot be closed while a change is paused.");
         var batch = Gathering;
@@ -135,7 +135,7 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     }
 
     /// <summary>Removes a batch that is durable. It stays readable until the next one is removed.</summary>
-    public void Remove(Batch batch)
+    internal void Remove(Batch batch)
     {
         if (_inFlight.Count == 0 || _inFlight[0] != batch)
             throw new InvalidOperationException($"Batch {batch.Number} is not the oldest batch in flight.");
@@ -145,13 +145,13 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     }
 
     /// <summary>Frees the records of the last durable batch, which nobody reads any longer.</summary>
-    public void ReleaseCommitted()
+    internal void ReleaseCommitted()
     {
         _spare = _committed?.Release() ?? _spare;
         _committed = null;
     }
 
-    public void Abort()
+    internal void Abort()
     {
         _inFlight.Clear();
         (Gathering, IsRewriting) = (new Batch(Gathering.Number + 1, new Batch.Contents()), false);
@@ -161,5 +161,5 @@ internal sealed class PendingChanges(DurableState durable, ReplicaId self)
     }
 
     /// <summary>Takes over the durable clock. Nothing may be pending.</summary>
-    public void FollowDurable() => Clock.Set(durable.Clock.ToSet());
+    internal void FollowDurable() => Clock.Set(durable.Clock.ToSet());
 }

@@ -5,31 +5,35 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>An operation that reads its key, chooses its changes from what it finds, and returns a result.</summary>
-public abstract record Procedure : Operation
+/// <remarks>It sees the plain writes of its client's region, even if another region decides it.</remarks>
+public abstract record Procedure : ReturningOperation
 {
-    private protected Procedure(DataType type)
+    /// <summary>Creates one for keys of a data type.</summary>
+    protected Procedure(DataType type)
         : base(type)
     {
     }
 
-    internal override bool StandsAlone => true;
+    /// <summary>True if its result may be the only copy of what it removes.</summary>
+    public abstract bool ReturnsWhatItRemoves { get; }
 
     /// <summary>Runs on the staged items of a key, and leaves its changes in the delta that has begun.</summary>
-    internal abstract Sliced<StageResult> Stage(LocalWrites writes, Key key, ItemTree tree, in WriteContext context, Slicer slicer);
+    public abstract Sliced<StageResult> Stage(LocalWrites writes, Key key, ItemTree tree, in WriteContext context, Slicer slicer);
 
     /// <summary>Runs without changing anything. While it is paused, the replica may do anything.</summary>
-    internal abstract Sliced<StageResult> Read(LocalWrites writes, Key key, ItemTree tree, in WriteContext context, Slicer slicer);
+    public abstract Sliced<StageResult> Read(LocalWrites writes, Key key, ItemTree tree, in WriteContext context, Slicer slicer);
 
     /// <summary>Adds to the result what is known only when the delta has its dots.</summary>
-    internal virtual Sliced<StageResult> Conclude(LocalWrites writes, Key key, Sliced<StageResult> staging, in WriteContext context) =>
+    public virtual Sliced<StageResult> Conclude(LocalWrites writes, Key key, Sliced<StageResult> staging, in WriteContext context) =>
         staging;
 
-    internal sealed override Sliced<OperationError?> Stage(OperationStager stager) =>
+    /// <inheritdoc/>
+    public sealed override Sliced<OperationError?> Stage(OperationStager stager) =>
         throw new InvalidOperationException("A procedure stages other operations.");
 }
 
 /// <summary>What a kind of <see cref="Procedure"/> keeps between its runs on one replica.</summary>
-internal interface IWorkspace
+public interface IWorkspace
 {
     /// <summary>Frees large buffers, at the end of a batch.</summary>
     void Release();

@@ -105,7 +105,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
                 if (!places.Contains(place++) || !TryResolve(dot, out var slot, out var counter)) continue;
                 if (!Has(tree, path.Span, slot, counter)) continue;
 
-                if (ItemLayout.Of(tree.Type).PartsNeedEachOther)
+                if (ItemLayout.Of(tree.Type).Shape.PartsNeedEachOther)
                 {
                     if (!wholeKeys.ContainsKey(key)) wholeKeys[key] = new DotSet.Builder();
                     wholeKeys[key].Add(Table[slot], counter, counter);
@@ -138,7 +138,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
         {
             if (!ItemPath.IsOfValue(item.Path)) break;
             if (!removed.Contains(Table[item.Slot], item.Counter)) return null;
-            TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).AddOwners(item, owners);
+            TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).OwnRemoves?.AddOwners(item, owners);
         }
 
         var named = Table.Resolve(owners.ToSet());
@@ -151,7 +151,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
         if (path.Length < 2 || !ItemPath.IsOfValue(path) || tree.AnyAt(path) || !IsWellFormed(path)) return false;
 
         var node = path[ItemPath.LastNodeOf(path, out var type)];
-        return node != ItemPath.Write && ItemLayout.Of(type) is TypeDefinition { IsSum: false };
+        return node != ItemPath.Write && ItemLayout.Of(type) is TypeDefinition { Policy.IsSum: false };
     }
 
     /// <summary>The path comes from a peer. Each of its fields must be followed by a node.</summary>
@@ -191,7 +191,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
     private News NewsOf(Key key, ItemTree tree, DotSet seen)
     {
         if (tree.ByteCount >= durable.Options.LargeKeyBytes)
-            return ItemLayout.Of(tree.Type).PartsNeedEachOther ? News.Content : News.OnlyNotes;
+            return ItemLayout.Of(tree.Type).Shape.PartsNeedEachOther ? News.Content : News.OnlyNotes;
 
         var news = News.None;
         foreach (ref readonly var item in tree)

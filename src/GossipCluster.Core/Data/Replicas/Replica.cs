@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
@@ -80,9 +81,9 @@ public sealed class Replica
     /// <summary>The number of keys, including deleted ones with notes about writes that may be repeated.</summary>
     public int KeyCount => Durable.Keys.Count;
 
-    /// <summary>False if no durable key has a type that <see cref="TypeDefinition.NeedsCensus"/>.</summary>
+    /// <summary>False if no durable key has a type that <see cref="WritePolicy.NeedsCensus"/>.</summary>
     public bool MayNeedCensus =>
-        Catalog.Layouts.Any(type => type is TypeDefinition { NeedsCensus: true } && Durable.Keys.HasHad(type.Type));
+        Catalog.Types.Any(type => type.Policy.NeedsCensus && Durable.Keys.HasHad(type.Type));
 
     /// <summary>For tests: the keys that exist in the durable state. Do not change the replica while you enumerate them.</summary>
     public IEnumerable<Key> Keys => Durable.Keys.Select(entry => entry.Key).Where(Has);
@@ -108,7 +109,8 @@ public sealed class Replica
     /// <summary>The transfer that is being received, and the first of its places that is not durable here; null if there is none.</summary>
     public (ulong Transfer, int NextKey)? Incoming => _incoming.Progress;
 
-    internal DurableState Durable { get; }
+    /// <summary>What is on disk.</summary>
+    public DurableState Durable { get; }
 
     internal PendingChanges Pending { get; }
 
@@ -135,13 +137,17 @@ public sealed class Replica
 
     internal RemovedItems Removed { get; }
 
-    internal DeltaLog Log => Durable.Log;
+    /// <summary>The recent changes, for syncs.</summary>
+    public DeltaLog Log => Durable.Log;
 
-    internal FeatureList<IWorkspace> Workspaces => _writes.Workspaces;
+    /// <inheritdoc cref="LocalWrites.Workspaces"/>
+    public FeatureList<IWorkspace> Workspaces => _writes.Workspaces;
 
-    internal ReplicaTable Table => Durable.Table;
+    /// <summary>The replica ids of the slots.</summary>
+    public ReplicaTable Table => Durable.Table;
 
-    internal ReplicaOptions Options => Durable.Options;
+    /// <summary>Its limits, and what features have added.</summary>
+    public ReplicaOptions Options => Durable.Options;
 
     internal Slicer Staging => Pending.Slicer;
 

@@ -22,10 +22,10 @@ public sealed record ReplicaOptions
     public int SliceBytes { get; init; } = 64 << 10;
 
     /// <summary>From this size on, in bytes, a key is read in slices.</summary>
-    internal long LargeKeyBytes => 4L * SliceBytes;
+    public long LargeKeyBytes => 4L * SliceBytes;
 
     /// <summary>From this size on, in bytes, a key is renamed with an alias. A smaller one is copied in a few milliseconds.</summary>
-    internal int AliasBytesMin { get; init; } = 256 << 10;
+    public int AliasBytesMin { get; init; } = 256 << 10;
 
     /// <summary>The limits of operations and keys.</summary>
     public OperationLimits Limits { get; init; } = OperationLimits.Default;

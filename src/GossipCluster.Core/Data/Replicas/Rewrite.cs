@@ -9,46 +9,63 @@ namespace GossipCluster.Core.Data.Replicas;
 /// The keys of a replica after a record that may change all of them: an id compaction, or the end of a full transfer. Built in slices beside the current
 /// keys, which the replica continues to read, and put in their place in one step.
 /// </summary>
-/// <param name="names">What the id compactions of the record change.</param>
-/// <param name="queues">Receives the edits of each key.</param>
-internal sealed class Rewrite(NewNames names, CleanupQueues queues)
+public sealed class Rewrite
 {
     // Limits the list of edits, also for a slicer that never pauses.
     private const int TakenBytesMax = 64 << 10;
 
-    private readonly RenamingStep[] _renamings = [.. names.Steps.Where(step => step.MayChangeItems)];
-    private readonly DotSet.Builder _seen = names.Clock.ToBuilder();
+    private readonly RenamingStep[] _renamings;
+    private readonly DotSet.Builder _seen;
 
     // Flat keys, because a list of them would take more memory than the packed table.
     private readonly WireWriter _changed = new();
     private Key _key;
+    private readonly NewNames _names;
+    private readonly CleanupQueues _queues;
 
-    public NewNames Names => names;
+    /// <param name="names">What the id compactions of the record change.</param>
+    /// <param name="queues">Receives the edits of each key.</param>
+    internal Rewrite(NewNames names, CleanupQueues queues)
+    {
+        _names = names;
+        _queues = queues;
+        _renamings = [.. names.Steps.Where(step => step.MayChangeItems)];
+        _seen = names.Clock.ToBuilder();
+    }
+
+    internal NewNames Names => _names;
 
     /// <summary>The keys of a full transfer, and the sender's clock with the new names; null for an id compaction.</summary>
-    public (KeyTable Keys, DotSet Clock)? Transfer { get; init; }
+    internal (KeyTable Keys, DotSet Clock)? Transfer { get; init; }
 
     /// <summary>True if the rewrite cannot be aborted, so that the keys of the transfer may be freed as they are taken over.</summary>
-    public bool DrainsTransfer { get; init; }
+    internal bool DrainsTransfer { get; init; }
 
     /// <summary>All keys after the rewrite. Use this table only if it <see cref="HasChanges"/>.</summary>
-    public KeyTable Keys { get; private set; } = new();
+    internal KeyTable Keys { get; private set; } = new();
 
+    /// <summary>True if any key has other items afterwards.</summary>
     public bool HasChanges => IsAdopted || _changed.Length > 0;
 
+    /// <summary>True if replica ids were renamed.</summary>
+    public bool HasNewNames => Names.Steps.Count > 0;
+
+    /// <summary>False if items have only got new names, and none was added or dropped.</summary>
+    public bool MayChangeValues => HasChanges && (Transfer is not null || Names.Steps.Any(step => !step.SeenNew.IsEmpty));
+
     /// <summary>The keys whose items have changed.</summary>
-    public IEnumerable<Key> Changed => IsAdopted ? Keys.Select(entry => entry.Key) : KeysIn(_changed.ToArray());
+    internal IEnumerable<Key> Changed => IsAdopted ? Keys.Select(entry => entry.Key) : KeysIn(_changed.ToArray());
 
     /// <summary>What must be added to the leaves of the replica's hash tree.</summary>
-    public MerkleTree Difference { get; private set; } = new();
+    internal MerkleTree Difference { get; private set; } = new();
 
     /// <summary>True if the transfer has an item whose dot is not in its clock. It must then be refused: rule 2 (clock = effect).</summary>
-    public bool HasUnknownDots { get; private set; }
+    internal bool HasUnknownDots { get; private set; }
 
     private bool IsAdopted => Keys == Transfer?.Keys;
 
     /// <summary>Renames the items of every key. Then joins every key with the transfer, including those that the sender does not have: rule 4 (key state).</summary>
-    public async Sliced Build(KeyTable current, Slicer slicer)
+    internal async Sliced Build(KeyTable current, Slicer slicer)
     {
         if (Transfer is null && _renamings.Length == 0) return;
         if (current.Count == 0 && Transfer is { Keys: { Count: > 0 } all } && await TryAdopt(all, slicer)) return;
@@ -85,12 +102,12 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
             {
                 if (!AreNew(slice)) return false;
 
-                hashes.Add(key.Hash, StateHash.Of(key, slice, names.Table));
-                queues.NoteSlice(key, slice, tree);
+                hashes.Add(key.Hash, StateHash.Of(key, slice, _names.Table));
+                _queues.NoteSlice(key, slice, tree);
                 await slicer.Visit(Slicer.LookupBytes + slice.ByteCount);
             }
 
-            queues.NoteKey(key, tree);
+            _queues.NoteKey(key, tree);
         }
 
         sent.EndLoad();
@@ -103,8 +120,8 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
     {
         _key = key;
         var before = editor.Apply();
-        foreach (var renaming in before.IsEmpty ? [] : _renamings) await renaming.Rename(editor, names.Table);
-        if (Transfer is var (_, clock) && !await KeyStates.Join(editor, _seen, sent, clock, names.Table)) HasUnknownDots = true;
+        foreach (var renaming in before.IsEmpty ? [] : _renamings) await renaming.Rename(editor, _names.Table);
+        if (Transfer is var (_, clock) && !await KeyStates.Join(editor, _seen, sent, clock, _names.Table)) HasUnknownDots = true;
         var tree = editor.Apply();
         if (!tree.IsSameAs(before)) _changed.WritePrefixed(key.Flat);
         Keys.Load(key, tree);
@@ -129,9 +146,9 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
         foreach (ref readonly var item in items)
         {
             var (slot, counter) = (item.Slot, item.Counter);
-            names.Table.Resolve(ref slot, ref counter);
+            _names.Table.Resolve(ref slot, ref counter);
             if ((slot, counter) != (item.Slot, item.Counter)) return false;
-            if (_seen.Contains(names.Table[slot], counter) || !clock.Contains(names.Table[slot], counter)) return false;
+            if (_seen.Contains(_names.Table[slot], counter) || !clock.Contains(_names.Table[slot], counter)) return false;
         }
 
         return true;
@@ -156,7 +173,7 @@ internal sealed class Rewrite(NewNames names, CleanupQueues queues)
 
     private void Edited(ItemTree tree, ReadOnlySpan<ItemEdit> edits)
     {
-        Difference.Add(_key.Hash, StateHash.OfEdits(_key, edits, names.Table));
-        queues.NoteEdits(Keys, _key, tree, edits);
+        Difference.Add(_key.Hash, StateHash.OfEdits(_key, edits, _names.Table));
+        _queues.NoteEdits(Keys, _key, tree, edits);
     }
 }

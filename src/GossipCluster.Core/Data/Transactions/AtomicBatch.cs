@@ -3,6 +3,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
@@ -41,7 +42,8 @@ public sealed record AtomicBatch : OnBucket
 
     private static readonly Form<Conditional> ConditionalForm = new(Conditional.Read, (writer, operation) => operation.Write(writer));
 
-    internal static readonly Form<BatchStep> StepForm = Forms.Fields(
+    /// <summary>The binary form of one step.</summary>
+    public static readonly Form<BatchStep> StepForm = Forms.Fields(
         Forms.Text(Key.NameBytesMax).Where(name => name.Length > 0, "a key"), ConditionalForm, Forms.OptionalValue(TimeToLive.Form),
         ReplyForm,
         (name, operation, timeToLive, reply) => new BatchStep(name, operation, timeToLive, reply.IsValue) { Numbering = reply.Numbering },
@@ -67,14 +69,17 @@ public sealed record AtomicBatch : OnBucket
     /// <inheritdoc/>
     public override Capability? Needs => Steps.Max(step => step.Operation.Needs);
 
-    internal override byte Code => WireCode;
+    /// <inheritdoc/>
+    public override byte Code => WireCode;
 
-    internal override ICase<OperationResult> ResultForm => BatchResult.Form;
+    /// <inheritdoc/>
+    public override ICase<OperationResult> ResultForm => BatchResult.Form;
 
-    internal override Sliced<StageResult> Draft(BucketDraft bucket) => BatchRunner.Run(bucket, this);
+    /// <inheritdoc/>
+    public override Sliced<StageResult> Draft(BucketDraft bucket) => BatchRunner.Run(bucket, this);
 
     /// <summary>All operations together have the limits of one.</summary>
-    internal override OperationError? Check(int depth, ref OperationBudget budget)
+    public override OperationError? Check(int depth, ref OperationBudget budget)
     {
         Dictionary<string, KeyNumbering>? numbered = null;
         for (var i = 0; i < Steps.Count; i++)
@@ -91,10 +96,11 @@ public sealed record AtomicBatch : OnBucket
         return null;
     }
 
-    internal override void Write(WireWriter writer) => Form.Write(writer, this);
+    /// <inheritdoc/>
+    public override void Write(WireWriter writer) => Form.Write(writer, this);
 
     /// <summary>The keys that the batch writes or deletes, including counters.</summary>
-    internal IEnumerable<Key> WrittenKeysIn(Key bucket) => Steps
+    public IEnumerable<Key> WrittenKeysIn(Key bucket) => Steps
         .Where(step => step.Operation.Inner is not null || step.Numbering is not null)
         .Select(step => step.Name)
         .Union(Steps.Select(step => step.Numbering?.Counter).OfType<string>(), StringComparer.Ordinal)

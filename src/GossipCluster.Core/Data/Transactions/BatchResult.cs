@@ -21,7 +21,8 @@ public sealed record BatchResult : OperationResult
     /// <inheritdoc/>
     public override long Size => _steps.Sum(step => (long)StepOverheadBytes + (step is StepResult.State state ? state.Bytes.Length : 0));
 
-    internal override bool HasData => _steps.Any(step => step is StepResult.State);
+    /// <inheritdoc/>
+    public override bool HasData => _steps.Any(step => step is StepResult.State);
 
     /// <summary>One key for each operation. Its value is null if the key does not exist, or was not asked for.</summary>
     public IEnumerable<KeyReader> ReadKeys() => _steps.Select(Read);
@@ -29,7 +30,8 @@ public sealed record BatchResult : OperationResult
     /// <summary>For each operation, the number that its <see cref="KeyNumbering"/> has given; null for other operations.</summary>
     public IEnumerable<long?> ReadNumbers() => _steps.Select(step => (step as StepResult.Number)?.Value);
 
-    internal override void Write(WireWriter writer) => Form.Write(writer, this);
+    /// <inheritdoc/>
+    public override void Write(WireWriter writer) => Form.Write(writer, this);
 
     private static KeyReader Read(StepResult step)
     {
@@ -40,21 +42,21 @@ public sealed record BatchResult : OperationResult
 }
 
 /// <summary>What one step of a batch returns.</summary>
-internal abstract record StepResult
+public abstract record StepResult
 {
-    public static readonly Empty Nothing = new();
+    internal static readonly Empty Nothing = new();
 
     /// <summary>Receipts store this form. The flag of an empty result has no meaning.</summary>
-    public static readonly Form<StepResult> Form = Forms.Union<StepResult>(
+    internal static readonly Form<StepResult> Form = Forms.Union<StepResult>(
         "the result of a step",
         (3, Forms.Long.As(value => new Number(value), number => number.Value)),
         (5, Forms.Bytes(int.MaxValue).As(bytes => new State(bytes), state => state.Bytes)),
         (6, Forms.Flag.As(_ => Nothing, _ => false)));
 
-    public sealed record Empty : StepResult;
+    internal sealed record Empty : StepResult;
 
-    public sealed record Number(long Value) : StepResult;
+    internal sealed record Number(long Value) : StepResult;
 
     /// <summary>The bytes of a record with the state of the key.</summary>
-    public sealed record State(ReadOnlyMemory<byte> Bytes) : StepResult;
+    internal sealed record State(ReadOnlyMemory<byte> Bytes) : StepResult;
 }

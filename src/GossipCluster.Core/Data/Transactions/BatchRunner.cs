@@ -7,14 +7,14 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Transactions;
 
 /// <summary>Runs an <see cref="AtomicBatch"/>. Each operation replies with the state of its key, if that is wanted.</summary>
-internal static class BatchRunner
+public static class BatchRunner
 {
     private const string ReceiptName = "id";
     private const string RepliesName = "replies";
     private const string TooLargeToKeep =
         "Nothing was changed. A batch with an idempotency key can return 4 MiB, because its results are kept for retries.";
 
-    public static Receipts<BatchResult> Receipts { get; } = new(BatchResult.Form, result => result.HasData);
+    internal static Receipts<BatchResult> Receipts { get; } = new(BatchResult.Form, result => result.HasData);
 
     internal static async Sliced<StageResult> Run(BucketDraft bucket, AtomicBatch batch)
     {
@@ -33,7 +33,7 @@ internal static class BatchRunner
     }
 
     /// <summary>Stops at the first error. The caller must then roll back.</summary>
-    internal static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, AtomicBatch batch, StepResult[]? replies)
+    public static async Sliced<OperationError?> ApplyAll(BucketDraft bucket, AtomicBatch batch, StepResult[]? replies)
     {
         var check = bucket.Constraint is { } constraint ? await constraint.Begin(bucket, batch.WrittenKeysIn(bucket.Key)) : null;
         for (var i = 0; i < batch.Steps.Count; i++)

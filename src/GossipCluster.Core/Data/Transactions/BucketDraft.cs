@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -9,11 +8,11 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Transactions;
 
 /// <summary>Whether the voters have memory for a new hidden key, and whether the proposer has memory for a new index.</summary>
-internal readonly record struct DraftRoom(bool ForKey, bool ForIndex);
+public readonly record struct DraftRoom(bool ForKey, bool ForIndex);
 
 /// <summary>An atomic bucket while one request runs on it. Each step is an ordinary operation on the draft of one key.</summary>
 /// <remarks>The deltas of all steps go into one proposal, so they are chosen together or not at all (docs/design.md#0063).</remarks>
-internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context, long freeBytes, Slicer slicer)
+public sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context, long freeBytes, Slicer slicer)
 {
     /// <summary>The most bytes that one request may read and write.</summary>
     public const long WorkBytesMax = 32 << 20;
@@ -21,11 +20,15 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>The work of a step that reads and writes nothing.</summary>
     public const int StepBytes = 128;
 
+    private static readonly FeatureList<object> NoFeatures = new();
+
     private readonly HashSet<Key> _used = [];
     private readonly List<Key> _expired = [];
 
+    /// <summary>The rules that the replica follows.</summary>
     public BucketRules Rules { get; } = BucketRules.In(drafts.Options);
 
+    /// <inheritdoc cref="DraftRoom"/>
     public required DraftRoom Room { get; init; }
 
     /// <summary>How long clients may repeat a request with an idempotency key.</summary>
@@ -34,17 +37,14 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>Whether the proposer can reach a node.</summary>
     public required Func<NodeName, bool> Reaches { get; init; }
 
-    /// <summary>Finds an index of the bucket's type. It has only durable keys, and may be unbuilt. Null if it is unknown.</summary>
-    public Func<string, ReplicaIndex?> IndexOf { get; init; } = _ => null;
-
     /// <summary>What the changes of this request must obey; null if there is nothing.</summary>
-    public IConstraint? Constraint { get; init; }
+    public IConstraint? Constraint { get; set; }
 
     /// <summary>Where the request has begun.</summary>
     public Savepoint Start { get; } = drafts.Savepoint;
 
-    /// <summary>What the request's protocol keeps until the request ends.</summary>
-    public object? ProtocolState { get; set; }
+    /// <summary>What features keep until the request ends.</summary>
+    public FeatureList<object> Features { get; set; } = NoFeatures;
 
     /// <summary>Is called with each key that has items, when the request first uses it.</summary>
     public Action<Key>? OnFirstUse { get; set; }
@@ -52,15 +52,19 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>The memory that the changes may take until they are written.</summary>
     public long FreeBytes => freeBytes;
 
+    /// <summary>The changes of this request, and of the earlier ones in its proposal.</summary>
     public Drafts Drafts => drafts;
 
     /// <summary>The key that stands for the bucket.</summary>
     public Key Key => bucket;
 
+    /// <summary>What holds for all writes of the request.</summary>
     public WriteContext Context => context;
 
+    /// <summary>The time of the request, in milliseconds since 1970 UTC.</summary>
     public long Now => context.Now.ToUnixTimeMilliseconds();
 
+    /// <summary>Pauses long steps.</summary>
     public Slicer Slicer => slicer;
 
     /// <summary>The bytes that the request has read, written or searched so far.</summary>
@@ -78,6 +82,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     /// <summary>True if the request needs a unique index that is not built. It is then taken back.</summary>
     public bool LacksIndex { get; set; }
 
+    /// <summary>True if the request has deleted a key because it had expired.</summary>
     public bool HasDeletedExpired => _expired.Count > 0;
 
     /// <summary>The hidden key that exists while a key is watched and unchanged.</summary>
@@ -123,7 +128,7 @@ internal sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext contex
     }
 
     /// <summary>Returns the key that has the value of a name. Its first use deletes it if it has expired.</summary>
-    public async Sliced<Key> Use(Key name)
+    internal async Sliced<Key> Use(Key name)
     {
         var tree = drafts.TreeOf(name);
         var home = Aliases.NameOf(name, tree) == name ? name : drafts.HomeOf(name);

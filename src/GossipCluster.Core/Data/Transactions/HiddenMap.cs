@@ -6,7 +6,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Transactions;
 
 /// <summary>The stored form of most hidden keys: a map that can expire, with one field. It exists while that field has content.</summary>
-internal static class HiddenMap
+public static class HiddenMap
 {
     private static readonly ReadOnlyMemory<byte> Name = "value"u8.ToArray();
 
@@ -20,7 +20,7 @@ internal static class HiddenMap
     }
 
     /// <summary>The value of the field; null unless the key exists and has a register.</summary>
-    public static ReadOnlyMemory<byte>? RegisterIn(ItemTree tree, ReplicaTable table, long now)
+    internal static ReadOnlyMemory<byte>? RegisterIn(ItemTree tree, ReplicaTable table, long now)
     {
         var map = ValueReader.Read(tree, table, now) as DataValue.Map;
         return (map?[new FieldName(DataType.Register, Name)] as DataValue.Register)?.Value;
@@ -33,7 +33,7 @@ internal static class HiddenMap
         return Run(bucket, key, new Operation.UpdateMap([update], []), timeToLive);
     }
 
-    public static async Sliced Delete(BucketDraft bucket, Key key)
+    internal static async Sliced Delete(BucketDraft bucket, Key key)
     {
         if (bucket.Drafts.BytesOf(key) == 0) return;
 

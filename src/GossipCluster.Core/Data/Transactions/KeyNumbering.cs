@@ -9,11 +9,11 @@ namespace GossipCluster.Core.Data.Transactions;
 public abstract record KeyNumbering(string Counter)
 {
     /// <summary>Refuses a step that no state would accept.</summary>
-    internal abstract OperationError? Check(DataType type, string numbered, ref OperationBudget budget);
+    public abstract OperationError? Check(DataType type, string numbered, ref OperationBudget budget);
 
     /// <summary>Refuses a later step of the same batch that would discard the number.</summary>
-    internal abstract OperationError? RefuseLater(BatchStep step);
+    public abstract OperationError? RefuseLater(BatchStep step);
 
     /// <summary>Changes the key and the counter. After an error, the caller must roll back.</summary>
-    internal abstract Sliced<(long Number, OperationError? Error)> Run(BucketDraft bucket, Key key, TimeToLive? timeToLive);
+    public abstract Sliced<(long Number, OperationError? Error)> Run(BucketDraft bucket, Key key, TimeToLive? timeToLive);
 }

@@ -6,9 +6,10 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Transactions;
 
 /// <summary>An operation on any keys of an atomic bucket. Its request has the key from <see cref="Key.OfAtomicBucket"/>.</summary>
-public abstract record OnBucket : Operation
+public abstract record OnBucket : ReturningOperation
 {
-    private protected OnBucket(DataType type)
+    /// <summary>Creates one for buckets of a data type.</summary>
+    protected OnBucket(DataType type)
         : base(type)
     {
     }
@@ -31,11 +32,13 @@ public abstract record OnBucket : Operation
     /// <inheritdoc/>
     public override bool AddsData => Grows;
 
-    internal override bool StandsAlone => true;
+    /// <summary>The operation to propose. If its parts can fail separately, those beyond the limits are marked as refused.</summary>
+    public virtual OnBucket Checked(OperationLimits limits) => this;
 
     /// <summary>Runs on the draft of its bucket.</summary>
-    internal abstract Sliced<StageResult> Draft(BucketDraft bucket);
+    public abstract Sliced<StageResult> Draft(BucketDraft bucket);
 
-    internal override Sliced<OperationError?> Stage(OperationStager stager) =>
+    /// <inheritdoc/>
+    public override Sliced<OperationError?> Stage(OperationStager stager) =>
         throw new InvalidOperationException("A proposer turns it into operations on single keys.");
 }

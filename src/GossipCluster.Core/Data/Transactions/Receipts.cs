@@ -1,16 +1,17 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Transactions;
 
 /// <summary>A receipt keeps the result of a request for its retries, in a hidden key that changes together with its other keys.</summary>
-internal abstract class Receipts
+public abstract class Receipts
 {
     /// <summary>The number of the request whose result a key keeps, if that can contain values of clients; otherwise null.</summary>
-    public static ulong? RequestWithDataIn(Replica replica, Key key)
+    internal static ulong? RequestWithDataIn(Replica replica, Key key)
     {
         if (!key.IsHidden || replica.Durable.TreeOf(key) is not { IsEmpty: false } tree) return null;
 
@@ -22,13 +23,13 @@ internal abstract class Receipts
     }
 
     /// <summary>Null also for the receipt of another protocol.</summary>
-    protected abstract ulong? RequestWithDataIn(ReadOnlySpan<byte> stored);
+    private protected abstract ulong? RequestWithDataIn(ReadOnlySpan<byte> stored);
 }
 
 /// <summary>The receipts of one protocol.</summary>
 /// <param name="resultForm">How a result is stored.</param>
 /// <param name="hasData">Whether a result can contain values of clients.</param>
-internal sealed class Receipts<TResult>(Form<TResult> resultForm, Predicate<TResult> hasData) : Receipts
+public sealed class Receipts<TResult>(Form<TResult> resultForm, Predicate<TResult> hasData) : Receipts
 {
     private readonly Form<(ulong Number, TResult Result)> _form = Forms.Versioned("a receipt", 1, Forms.Fields(
         Forms.Varint, resultForm, (number, result) => (Number: number, Result: result), receipt => receipt));
@@ -51,6 +52,6 @@ internal sealed class Receipts<TResult>(Form<TResult> resultForm, Predicate<TRes
         return staged.Error is null;
     }
 
-    protected override ulong? RequestWithDataIn(ReadOnlySpan<byte> stored) =>
+    private protected override ulong? RequestWithDataIn(ReadOnlySpan<byte> stored) =>
         _form.TryRead(stored, out var receipt, out _) && hasData(receipt.Result) ? receipt.Number : null;
 }

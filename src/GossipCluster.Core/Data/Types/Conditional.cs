@@ -43,11 +43,14 @@ public abstract partial record Operation
         /// <summary>True if a condition needs the whole value.</summary>
         internal bool ComparesValue => IfMatch?.Contains(ValueTag.Any) == false || IfNoneMatch?.Contains(ValueTag.Any) == false;
 
-        internal override bool OnlyRemoves => Inner is null or Delete or { OnlyRemoves: true };
+        /// <inheritdoc/>
+        public override bool OnlyRemoves => Inner is null or Delete or { OnlyRemoves: true };
 
-        internal override bool FitsFullKey => OnlyRemoves || Inner!.FitsFullKey;
+        /// <inheritdoc/>
+        public override bool FitsFullKey => OnlyRemoves || Inner!.FitsFullKey;
 
-        internal override byte Code => OperationWire.ConditionalCode;
+        /// <inheritdoc/>
+        public override byte Code => OperationWire.ConditionalCode;
 
         internal static Conditional Read(ref WireReader reader) =>
             new(Forms.Flag.Read(ref reader) ? OperationWire.Read(ref reader, depth: 0) : null)
@@ -59,11 +62,12 @@ public abstract partial record Operation
         internal OperationError? Check(DataType type, int depth, ref OperationBudget budget) =>
             type == DataType.Limit
                 ? new(OperationProblem.WrongType, "A limit takes no condition and does not decide. It never goes below zero anyway.", type)
-            : depth > 0 || Inner is Conditional or { StandsAlone: true }
+            : depth > 0 || Inner is Conditional or ReturningOperation
                 ? new(OperationProblem.WrongType, "A condition applies to one operation on a whole key.", type)
             : Inner is null ? null : OperationValidator.Check(type, Inner, depth, ref budget);
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             Forms.Flag.Write(writer, Inner is not null);
             if (Inner is not null) OperationWire.Write(writer, Inner);
@@ -71,7 +75,8 @@ public abstract partial record Operation
             Tags.Write(writer, IfNoneMatch);
         }
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if ((Inner ?? ReceiptFor) is null) return await Refuse(stager);
             var receipt = stager.Context.Id is { } id ? new WriteReceipt(id, ReceiptFor ?? Inner!.After(seen: null)) : null;

@@ -12,10 +12,11 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool IsRepeatable => false;
 
-        internal override void Write(WireWriter writer) => writer.WriteSigned(By);
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer) => writer.WriteSigned(By);
 
         /// <summary>Increases this replica's share of the counter and no other. An increment with an id is an item of its own.</summary>
-        internal override Sliced<OperationError?> Stage(OperationStager stager)
+        public override Sliced<OperationError?> Stage(OperationStager stager)
         {
             var (ids, writer) = (stager.Ids, stager.Writer);
             if (ids.IsNoted())
@@ -38,7 +39,8 @@ public abstract partial record Operation
             return null;
         }
 
-        internal static bool TryAdd(long left, long right, out long sum)
+        /// <summary>Returns false if the sum does not fit 64 bits.</summary>
+        public static bool TryAdd(long left, long right, out long sum)
         {
             sum = unchecked(left + right);
             return ((left ^ sum) & (right ^ sum)) >= 0;
@@ -101,7 +103,7 @@ public abstract partial record DataValue
 }
 
 /// <summary>Adds up shares, the subtotal and increments with ids.</summary>
-internal sealed class CounterBuilder : ValueBuilder
+public sealed class CounterBuilder : ValueBuilder
 {
     private Int128 _others;
     private ChainedShares _shares;
@@ -110,13 +112,14 @@ internal sealed class CounterBuilder : ValueBuilder
     private SingleIncrements _singles;
     private bool _hasRun;
 
-    public static Int128 SumOf(List<Share> shares)
+    internal static Int128 SumOf(List<Share> shares)
     {
         var sum = Int128.Zero;
         foreach (var share in shares) sum += share.Total.Whole - share.Base.Whole;
         return sum;
     }
 
+    /// <inheritdoc/>
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] == ItemPath.Write)
@@ -139,6 +142,7 @@ internal sealed class CounterBuilder : ValueBuilder
         }
     }
 
+    /// <inheritdoc/>
     public override bool TryTake(ReadOnlySpan<byte> path, IdRun run)
     {
         _others += run.Sum.Total;
@@ -146,6 +150,7 @@ internal sealed class CounterBuilder : ValueBuilder
         return true;
     }
 
+    /// <inheritdoc/>
     public override DataValue ToValue()
     {
         var sum = _others + _singles.Sum + (_folded?.Newest?.Sum ?? 0);
@@ -158,14 +163,9 @@ internal sealed class CounterBuilder : ValueBuilder
     }
 }
 
-internal sealed class CounterType() : TypeDefinition(DataType.Counter)
+internal sealed class CounterType()
+    : TypeDefinition(DataType.Counter, new ItemShape { CanBeField = true }, new WritePolicy { IsSum = true, HasIncrements = true })
 {
-    public override bool CanBeField => true;
-
-    public override bool IsSum => true;
-
-    public override bool HasIncrements => true;
-
     public override ValueBuilder NewValue() => new CounterBuilder();
 
     public override Operation ReadOperation(ref WireReader reader, int depth) => new Operation.Increment(reader.ReadSigned());

@@ -7,14 +7,15 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>The value of a datum or a field, as a reader sees it. It depends only on the live items: the same state gives the same value, byte for byte.</summary>
 public abstract partial record DataValue
 {
-    private protected DataValue(DataType type) => Type = type;
+    /// <summary>Creates a value of a data type.</summary>
+    protected DataValue(DataType type) => Type = type;
 
     /// <summary>The data type.</summary>
     public DataType Type { get; }
 }
 
 /// <summary>Computes the value of a key or field from its live items.</summary>
-internal abstract class ValueBuilder
+public abstract class ValueBuilder
 {
     /// <summary>False if the items are only notes about writes. The key or field then does not exist.</summary>
     public virtual bool HasValue => true;

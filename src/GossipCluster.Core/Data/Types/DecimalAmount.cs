@@ -9,17 +9,20 @@ namespace GossipCluster.Core.Data.Types;
 /// keeps any 15 decimal digits. So a share stands for those digits, and a second share holds the next 15 if there are more.
 /// </remarks>
 /// <param name="Units">The number times 10^15.</param>
-internal readonly record struct DecimalAmount(BigInteger Units)
+public readonly record struct DecimalAmount(BigInteger Units)
 {
     private const int Places = 15;
     private const int Digits = 15;
 
     private static CultureInfo Invariant => CultureInfo.InvariantCulture;
 
+    /// <summary>The exact sum.</summary>
     public static DecimalAmount operator +(DecimalAmount left, DecimalAmount right) => new(left.Units + right.Units);
 
+    /// <summary>The exact difference.</summary>
     public static DecimalAmount operator -(DecimalAmount left, DecimalAmount right) => new(left.Units - right.Units);
 
+    /// <summary>An amount without decimal places.</summary>
     public static DecimalAmount Of(Int128 whole) => new(whole * BigInteger.Pow(10, Places));
 
     /// <summary>Parses text that is valid for a finite double.</summary>
@@ -39,7 +42,7 @@ internal readonly record struct DecimalAmount(BigInteger Units)
         shares.Aggregate(default(DecimalAmount), (sum, share) => sum + OfShare(share));
 
     /// <summary>The shares that replace those of a replica after an increment. The second one is 0 if the first has all digits.</summary>
-    public static (double High, double Low) Increment(List<double> own, double by)
+    internal static (double High, double Low) Increment(List<double> own, double by)
     {
         var rough = own.Sum() + by;
         if (!double.IsFinite(rough)) return (rough, 0);

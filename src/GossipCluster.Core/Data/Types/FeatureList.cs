@@ -11,7 +11,7 @@ public sealed class FeatureList<TBase>(params TBase[] items)
     public FeatureList<TBase> With(TBase item) => new([item, .. items]);
 
     /// <summary>Null if the list has no object of this class.</summary>
-    internal TFeature? Find<TFeature>()
+    public TFeature? Find<TFeature>()
         where TFeature : class, TBase
     {
         foreach (var item in items)

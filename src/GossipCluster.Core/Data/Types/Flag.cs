@@ -12,11 +12,14 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool Removes => !Enabled;
 
-        internal override bool OnlyRemoves => !Enabled;
+        /// <inheritdoc/>
+        public override bool OnlyRemoves => !Enabled;
 
-        internal override void Write(WireWriter writer) => writer.WriteByte(Enabled ? (byte)1 : (byte)0);
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer) => writer.WriteByte(Enabled ? (byte)1 : (byte)0);
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (!Enabled && stager.RefuseRemoves(DataType.Flag) is { } refused) return refused;
             stager.EnsurePresence();
@@ -44,10 +47,8 @@ internal sealed class FlagBuilder : ValueBuilder
     public override DataValue ToValue() => new DataValue.Flag(_enabled);
 }
 
-internal sealed class FlagType() : TypeDefinition(DataType.Flag)
+internal sealed class FlagType() : TypeDefinition(DataType.Flag, new ItemShape { CanBeField = true })
 {
-    public override bool CanBeField => true;
-
     public override ValueBuilder NewValue() => new FlagBuilder();
 
     public override Operation ReadOperation(ref WireReader reader, int depth) => new Operation.SetFlag(reader.ReadByte() == 1);

@@ -15,17 +15,19 @@ public abstract partial record Operation
         /// <summary>If an HLL has this many items, the next write of a client replaces all items that it has seen with one.</summary>
         internal const int ItemsMax = 16;
 
-        internal override OperationError? Check(int depth, ref OperationBudget budget) =>
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget) =>
             HllRegisters.IsValid(Merge.Span) ? ElementList.Check(Add, DataType.Hll, ref budget) : new OperationError(OperationProblem.BadRegisters, "The registers to merge are malformed.", DataType.Hll);
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             ElementList.Write(writer, Add);
             writer.WritePrefixed(Merge.Span);
         }
 
         /// <summary>Adds an item with the registers that increase.</summary>
-        internal override Sliced<OperationError?> Stage(OperationStager stager)
+        public override Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (stager.Ids.IsNoted()) return null;
             stager.Ids.NoteDone();
@@ -105,10 +107,8 @@ internal sealed class HllBuilder : ValueBuilder
     public override DataValue ToValue() => new DataValue.Hll(_registers.Estimate()) { Registers = _registers };
 }
 
-internal sealed class HllType() : TypeDefinition(DataType.Hll)
+internal sealed class HllType() : TypeDefinition(DataType.Hll, new ItemShape { CanBeField = true })
 {
-    public override bool CanBeField => true;
-
     public override ValueBuilder NewValue() => new HllBuilder();
 
     public override Operation ReadOperation(ref WireReader reader, int depth) =>

@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Records the removes of one write in the <see cref="OwnNotes"/> of a type. <see cref="RemoveStaging"/> calls it.</summary>
-internal interface IRemoveNotes
+public interface IRemoveNotes
 {
     /// <summary>True if an item must be superseded although a note already hides it.</summary>
     bool TakesHidden(in ItemView item);

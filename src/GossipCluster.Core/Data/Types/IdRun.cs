@@ -8,15 +8,15 @@ namespace GossipCluster.Core.Data.Types;
 /// <param name="End">The least path behind the increments.</param>
 /// <param name="Sum">What they add up to.</param>
 /// <param name="CountsUntil">None of them expires before this time, in milliseconds since 1970 UTC.</param>
-internal sealed record IdRun(ItemView First, byte[] End, IdSum Sum, long CountsUntil)
+public sealed record IdRun(ItemView First, byte[] End, IdSum Sum, long CountsUntil)
 {
     /// <summary>Returns the run that begins with the first item of a path, in O(log n); null if items must be read one by one.</summary>
-    public static IdRun? From(in ItemView first, ItemTree tree, ReplicaTable table, KeyNotes? notes)
+    internal static IdRun? From(in ItemView first, ItemTree tree, ReplicaTable table, KeyNotes? notes)
     {
         var node = ItemPath.LastNodeOf(first.Path, out var type);
         if (type != DataType.Counter || first.Path[node] != ItemPath.Write || first.Payload.IsEmpty) return null;
         if (MayBeFolded(first, first.Path[..node], tree) || (notes is not null && MayBeRemoved(first, tree))) return null;
-        if (TypeDefinition.Of(tree.Type).MayShareIncrements(tree, first.Path)) return null;
+        if (TypeDefinition.Of(tree.Type).OwnRemoves?.MayShareIncrements(tree, first.Path) == true) return null;
 
         byte[] end = [.. first.Path[..node], ItemPath.Write + 1];
         var tally = IdTally.Of(tree, first.Path, end, table);

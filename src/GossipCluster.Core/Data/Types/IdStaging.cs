@@ -9,7 +9,7 @@ namespace GossipCluster.Core.Data.Types;
 /// A write with an id may be applied on several nodes that do not know of each other. So what it adds contains the id, and it supersedes
 /// nothing that may still be added elsewhere. <see cref="SettledItems"/> says which ids no node accepts any more.
 /// </remarks>
-internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItems settled)
+public sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItems settled)
 {
     // About 23,000 receipts. A limit adds up all of them when a node gets rights.
     private const int LimitBytesMax = 1 << 20;
@@ -29,17 +29,18 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     public WriteId? Id { get; private set; }
 
     /// <summary>When the client made the id, as a timestamp; null if the write has none.</summary>
-    public long? Ticks => DateTimeOffset.UnixEpoch.Ticks + (Id?.MadeAt * TimeSpan.TicksPerMillisecond);
+    internal long? Ticks => DateTimeOffset.UnixEpoch.Ticks + (Id?.MadeAt * TimeSpan.TicksPerMillisecond);
 
-    public OperationLimits Limits { get; set; } = OperationLimits.Default;
+    /// <summary>The limits of the current write.</summary>
+    public OperationLimits Limits { get; internal set; } = OperationLimits.Default;
 
     /// <summary>True if the key had no room for the client's id. If the write is repeated, it counts again.</summary>
-    public bool IsDropped { get; private set; }
+    internal bool IsDropped { get; private set; }
 
     /// <summary>True once the id was found in the key, or added to it. A retry can then tell that the write was done.</summary>
-    public bool IsShown { get; private set; }
+    internal bool IsShown { get; private set; }
 
-    public void Start(WriteId? id)
+    internal void Start(WriteId? id)
     {
         (Id, IsShown) = (id, false);
         IsDropped = false;
@@ -51,7 +52,7 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     public void Show() => IsShown = true;
 
     /// <summary>Returns true if the counter or limit at the cursor has too many ids. The write must then go on without its id.</summary>
-    public bool DropIfFull()
+    internal bool DropIfFull()
     {
         var isFull = ItemPath.TypeOf(cursor.Root) == DataType.Limit ? cursor.Tree.ByteCount > LimitBytesMax : IsCounterFull();
         IsDropped |= isFull && Id is { IsOfNode: false };
@@ -69,10 +70,10 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     }
 
     /// <summary>Goes to the place of what this write adds to a counter, or of the note that it was done.</summary>
-    public KeyCursor.Place Enter() => cursor.Enter(ItemPath.Write, _id);
+    internal KeyCursor.Place Enter() => cursor.Enter(ItemPath.Write, _id);
 
     /// <summary>True if the write was applied at this place before, or its effect here was removed.</summary>
-    public bool IsDone()
+    internal bool IsDone()
     {
         if (Id is null) return false;
         foreach (ref readonly var item in cursor.Items)
@@ -84,7 +85,7 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     }
 
     /// <summary>True if an item below this place has the id in its path.</summary>
-    public bool IsNoted()
+    internal bool IsNoted()
     {
         if (Id is null) return false;
         using var note = Enter();
@@ -94,7 +95,7 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     /// <summary>For a write that <see cref="IsDone"/>: an error if its items at this place show that it wrote something else.</summary>
     /// <param name="content">What the write stores.</param>
     /// <param name="contentOf">Returns the same part of an item's payload.</param>
-    public OperationError? RefuseOther(ReadOnlySpan<byte> content, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>> contentOf)
+    internal OperationError? RefuseOther(ReadOnlySpan<byte> content, Func<ReadOnlySpan<byte>, ReadOnlySpan<byte>> contentOf)
     {
         var isOther = false;
         foreach (ref readonly var item in cursor.Items)
@@ -117,7 +118,7 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     }
 
     /// <summary>Adds an item with the id in its path, if the write has one. Without a payload, it notes that the write was done.</summary>
-    public void Add()
+    internal void Add()
     {
         if (Id is null) return;
         using var place = Enter();
@@ -126,16 +127,16 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     }
 
     /// <summary>Remembers the write of a superseded item, if it may still be applied elsewhere. A note must follow.</summary>
-    public void Keep(ReadOnlySpan<byte> id)
+    internal void Keep(ReadOnlySpan<byte> id)
     {
         if (!id.IsEmpty && !settled.IsSettled(id)) _kept.Add(WriteId.NumberOf(id));
     }
 
     /// <summary>Discards what <see cref="Keep"/> has remembered.</summary>
-    public void ForgetKept() => _kept.Clear();
+    internal void ForgetKept() => _kept.Clear();
 
     /// <summary>Notes that the kept writes were done, and deletes such notes of settled writes.</summary>
-    public void NoteReplaced()
+    internal void NoteReplaced()
     {
         Span<byte> id = stackalloc byte[WriteId.ByteCount];
         foreach (var number in _kept)
@@ -157,14 +158,14 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     }
 
     /// <summary>Notes that this write was done, for types whose items do not show it.</summary>
-    public void NoteDone()
+    internal void NoteDone()
     {
         Add();
         if (Id is not null) NoteReplaced();
     }
 
     /// <summary>Makes <see cref="IsDone"/> true at a place whose items have no ids, with the note that a remove would leave.</summary>
-    public void NoteDoneHere()
+    internal void NoteDoneHere()
     {
         if (Id is null) return;
         Keep(_id);
@@ -172,7 +173,7 @@ internal sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItem
     }
 
     /// <summary>Notes that the effects of the kept writes at this place were removed.</summary>
-    public async Sliced NoteRemoved(bool isBelow, Slicer slicer)
+    internal async Sliced NoteRemoved(bool isBelow, Slicer slicer)
     {
         if (_kept.Count == 0) return;
         List<UInt128> numbers = [.. _kept];

@@ -4,19 +4,19 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Adds and supersedes items at the place of a cursor.</summary>
-internal sealed class ItemWriter(KeyCursor cursor, DeltaBuilder delta)
+public sealed class ItemWriter(KeyCursor cursor, DeltaBuilder delta)
 {
     /// <summary>The payload of the next item.</summary>
     public WireWriter Payload { get; } = new(64);
 
     /// <summary>When the items of this write exist, if the key can expire.</summary>
-    public Lifespan Life { get; private set; }
+    internal Lifespan Life { get; private set; }
 
     /// <inheritdoc cref="DeltaBuilder.ItemCount"/>
     public int ItemCount => delta.ItemCount;
 
     /// <summary>Begins the payload of an item that exists in this time.</summary>
-    public void Start(Lifespan life)
+    internal void Start(Lifespan life)
     {
         Life = life;
         Payload.Clear();
@@ -32,7 +32,7 @@ internal sealed class ItemWriter(KeyCursor cursor, DeltaBuilder delta)
     }
 
     /// <summary>Adds a note about this place, with the <see cref="Payload"/>.</summary>
-    public void AddNote(byte node) => AddAt([cursor.Root, node, .. cursor.Path.IsEmpty ? [] : cursor.Path[1..]]);
+    internal void AddNote(byte node) => AddAt([cursor.Root, node, .. cursor.Path.IsEmpty ? [] : cursor.Path[1..]]);
 
     /// <summary>Adds an item at any path, with the <see cref="Payload"/>.</summary>
     public void AddAt(ReadOnlySpan<byte> path)
@@ -42,7 +42,7 @@ internal sealed class ItemWriter(KeyCursor cursor, DeltaBuilder delta)
     }
 
     /// <summary>Supersedes one item at this place. <see cref="Add"/> must follow.</summary>
-    public void Supersede(in ItemView item) => delta.Supersede(item.Slot, item.Counter);
+    internal void Supersede(in ItemView item) => delta.Supersede(item.Slot, item.Counter);
 
     /// <summary>Supersedes all items at this place that are not kept. <see cref="Add"/> must follow.</summary>
     public void SupersedeAll()

@@ -5,7 +5,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Reads a key while a write is staged. It is always at one place of the key, such as a field or an element.</summary>
-internal sealed class KeyCursor(ReplicaTable table)
+public sealed class KeyCursor(ReplicaTable table)
 {
     // From this size on, expired increments are superseded.
     private const int ExpiredBytesMax = 64 << 10;
@@ -24,13 +24,16 @@ internal sealed class KeyCursor(ReplicaTable table)
     /// <summary>The first byte of all paths.</summary>
     public byte Root { get; private set; }
 
+    /// <summary>The replica ids of the slots.</summary>
     public ReplicaTable Table => table;
 
+    /// <summary>Gives the write its dots.</summary>
     public DotSource Self { get; private set; }
 
     /// <summary>The current id of this replica.</summary>
     public ReplicaId SelfId => table[Self.Slot];
 
+    /// <summary>The place of the cursor inside its key.</summary>
     public ReadOnlySpan<byte> Path => _path.Bytes;
 
     /// <summary>Disposing the result returns to this place.</summary>
@@ -43,7 +46,7 @@ internal sealed class KeyCursor(ReplicaTable table)
     public ItemTree.Enumerator ItemsBelow => Tree.Below(Path);
 
     /// <summary>True if an item at this place counts.</summary>
-    public bool Exists
+    internal bool Exists
     {
         get
         {
@@ -60,7 +63,7 @@ internal sealed class KeyCursor(ReplicaTable table)
     public bool HasValue => ValueReader.Exists(Tree, Notes);
 
     /// <summary>The value of the whole key; null if it has none.</summary>
-    public async Sliced<DataValue?> ReadValue(Slicer slicer)
+    internal async Sliced<DataValue?> ReadValue(Slicer slicer)
     {
         ValueBuilder? value = null;
         foreach (var slice in Tree.Slices(slicer.SliceBytes))
@@ -81,7 +84,7 @@ internal sealed class KeyCursor(ReplicaTable table)
     }
 
     /// <summary>Begins at the top of a key.</summary>
-    public void Start(ItemTree tree, KeyNotes? notes, byte root, DotSource self)
+    internal void Start(ItemTree tree, KeyNotes? notes, byte root, DotSource self)
     {
         (Tree, Notes, Root, Self) = (tree, notes, root, self);
         Original = tree;
@@ -89,7 +92,7 @@ internal sealed class KeyCursor(ReplicaTable table)
     }
 
     /// <summary>Forgets the last key, which may be large and deleted.</summary>
-    public void Release()
+    internal void Release()
     {
         Tree = default;
         Original = default;
@@ -114,7 +117,7 @@ internal sealed class KeyCursor(ReplicaTable table)
     }
 
     /// <summary>Goes from the top to the empty path, which is above the items of all types. Disposing the result returns.</summary>
-    public Place LeaveType()
+    internal Place LeaveType()
     {
         var place = new Place(_path);
         _path.Truncate(0);
@@ -128,28 +131,30 @@ internal sealed class KeyCursor(ReplicaTable table)
         _path.Append(path);
     }
 
+    /// <summary>The replica id in the dot of an item.</summary>
     public ReplicaId WriterOf(in ItemView item) => table[item.Slot];
 
     /// <summary>True if a live item does not count: a client removed it before it arrived here, or it has expired.</summary>
     public bool IsRemoved(in ItemView item) => Notes?.Has(item) == true;
 
-    public bool HasExpired(in ItemView item) => Notes?.HasExpired(item) == true;
+    internal bool HasExpired(in ItemView item) => Notes?.HasExpired(item) == true;
 
     /// <summary>True if an expired item stays, because the key may have been renewed elsewhere (docs/design.md#0036).</summary>
-    public bool IsKept(in ItemView item) => Tree.ByteCount <= ExpiredBytesMax && HasExpired(item);
+    internal bool IsKept(in ItemView item) => Tree.ByteCount <= ExpiredBytesMax && HasExpired(item);
 
     /// <summary>True if the item is part of the counter share of this replica, which only this replica replaces.</summary>
     /// <remarks>
     /// The shares of retired ids that were compacted into the current id are part of it. A share from before the replica was last emptied
     /// is not: the replica handed it off, and later shares already include it. It can only have come back in a late message.
     /// </remarks>
-    public bool IsOwnShare(in ItemView item) => item.Slot == Self.Slot && item.Counter > Self.OwnSince && !IsKept(item);
+    internal bool IsOwnShare(in ItemView item) => item.Slot == Self.Slot && item.Counter > Self.OwnSince && !IsKept(item);
 
     /// <summary>Returns to the place before.</summary>
     public readonly struct Place(ItemPath.Builder path) : IDisposable
     {
         private readonly int _length = path.Length;
 
+        /// <summary>Moves the cursor back to where it was.</summary>
         public void Dispose() => path.Truncate(_length);
     }
 }
@@ -158,4 +163,4 @@ internal sealed class KeyCursor(ReplicaTable table)
 /// <param name="Slot">The slot of its current id.</param>
 /// <param name="OwnSince">Its items up to this counter were made before it was last emptied or dropped hints.</param>
 /// <param name="Next">The counter of the first dot that the write gets.</param>
-internal readonly record struct DotSource(int Slot, long OwnSince, long Next);
+public readonly record struct DotSource(int Slot, long OwnSince, long Next);

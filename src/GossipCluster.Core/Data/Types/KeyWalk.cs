@@ -7,10 +7,10 @@ namespace GossipCluster.Core.Data.Types;
 /// <param name="tree">The items of the key.</param>
 /// <param name="table">The replica ids of the slots.</param>
 /// <param name="notes">The notes of the key.</param>
-internal abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes)
+public abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes)
 {
     /// <summary>A counter with fewer increments with ids has no run.</summary>
-    public const int SingleIdsMin = 64;
+    internal const int SingleIdsMin = 64;
 
     // Finding a run takes about as long as visiting this many bytes of items.
     private const int RunBytes = 16 << 10;
@@ -20,21 +20,25 @@ internal abstract class KeyWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
     private int _idCount;
     private bool _hasEnded;
 
+    /// <summary>The replica ids of the slots.</summary>
     protected ReplicaTable Table => table;
 
+    /// <summary>The notes of the key; null if it has none.</summary>
     protected KeyNotes? Notes => notes;
 
+    /// <summary>Goes through the items, from the first one or from a path.</summary>
     public async Sliced Run(Slicer slicer, ReadOnlyMemory<byte> from = default)
     {
         _next = from;
         while (!_hasEnded) await Visit(slicer, Step(Math.Max(slicer.SliceBytes, ItemTree.LeafBytesMax)));
     }
 
-    protected virtual Slicer.Pause Visit(Slicer slicer, long bytes) => slicer.Visit(bytes);
+    private protected virtual Slicer.Pause Visit(Slicer slicer, long bytes) => slicer.Visit(bytes);
 
     /// <summary>True if neither this path nor a later one is wanted.</summary>
     protected virtual bool EndsAt(ReadOnlySpan<byte> path) => false;
 
+    /// <summary>Gets each item that counts.</summary>
     protected abstract void Take(in ItemView item);
 
     /// <summary>Returns false to get the items of the run one by one.</summary>

@@ -21,7 +21,8 @@ public abstract partial record Operation
 
         internal override long Takes => Math.Max(0, -By);
 
-        internal override bool FitsFullKey => By <= 0;
+        /// <inheritdoc/>
+        public override bool FitsFullKey => By <= 0;
 
         internal static OperationError Overflow => new(OperationProblem.CounterOverflow, $"The total stock of a limit must be from 0 to {StockMax}. Nothing was changed.", DataType.Limit);
 
@@ -31,25 +32,28 @@ public abstract partial record Operation
         internal static OperationError Reached(long withinReach, bool isSoldOut = false) =>
             new(isSoldOut ? OperationProblem.SoldOut : OperationProblem.LimitReached, $"only {withinReach} within reach", DataType.Limit);
 
-        internal override OperationError? Check(int depth, ref OperationBudget budget) => By is < -StockMax or > StockMax || Initial is < 0 or > StockMax ? Overflow : null;
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget) => By is < -StockMax or > StockMax || Initial is < 0 or > StockMax ? Overflow : null;
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             writer.WriteSigned(By);
             writer.WriteVarint((ulong)Initial);
         }
 
-        internal override Sliced<OperationError?> Stage(OperationStager stager) => new LimitStaging(stager).Change(By, Initial);
+        /// <inheritdoc/>
+        public override Sliced<OperationError?> Stage(OperationStager stager) => new LimitStaging(stager).Change(By, Initial);
     }
 
     /// <summary>A node changes its own rights to a limit. Clients cannot send this operation, and nodes do not forward it.</summary>
     internal sealed record ChangeRights(Action<LimitStaging> Change) : Operation(DataType.Limit)
     {
-        internal override bool FitsFullKey => true;
+        public override bool FitsFullKey => true;
 
-        internal override void Write(WireWriter writer) => throw new UnreachableException("A change of rights stays on its node.");
+        public override void Write(WireWriter writer) => throw new UnreachableException("A change of rights stays on its node.");
 
-        internal override Sliced<OperationError?> Stage(OperationStager stager)
+        public override Sliced<OperationError?> Stage(OperationStager stager)
         {
             Change(new LimitStaging(stager));
             return null;
@@ -65,16 +69,10 @@ public abstract partial record DataValue
     public sealed record Limit(long Remaining, long Initial) : DataValue(DataType.Limit);
 }
 
-internal sealed class LimitType() : TypeDefinition(DataType.Limit)
+internal sealed class LimitType() : TypeDefinition(DataType.Limit, new ItemShape(), Writes)
 {
-    public override bool IsSum => true;
-
-    public override bool NeedsCensus => true;
-
-    public override bool RemovesByContext => false;
-
-    /// <summary>Rights rely on rule 5 (durable before sent).</summary>
-    public override bool AllowsEarlyCopies => false;
+    // Rights rely on rule 5 (durable before sent), so there are no early copies.
+    private static WritePolicy Writes => new() { IsSum = true, NeedsCensus = true, RemovesByContext = false, AllowsEarlyCopies = false };
 
     public override ValueBuilder NewValue() => new LimitLedger();
 

@@ -24,10 +24,10 @@ public abstract partial record Operation
         public IReadOnlyList<ReadOnlyMemory<byte>> Remove { get; init; } = [];
 
         /// <summary>Positions whose elements are removed.</summary>
-        internal IReadOnlyList<ReadOnlyMemory<byte>> RemoveAt { get; init; } = [];
+        public IReadOnlyList<ReadOnlyMemory<byte>> RemoveAt { get; init; } = [];
 
         /// <summary>Elements that get a given position. It has no form on the wire: only Redis commands use it, where they run.</summary>
-        internal IReadOnlyList<(ReadOnlyMemory<byte> Position, ReadOnlyMemory<byte> Value)> Put { get; init; } = [];
+        public IReadOnlyList<(ReadOnlyMemory<byte> Position, ReadOnlyMemory<byte> Value)> Put { get; init; } = [];
 
         /// <inheritdoc/>
         public override bool Removes => Remove.Count + RemoveAt.Count > 0;
@@ -35,9 +35,11 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool IsRepeatable => false;
 
-        internal override bool OnlyRemoves => Removes && Prepend.Count + Append.Count + Put.Count == 0;
+        /// <inheritdoc/>
+        public override bool OnlyRemoves => Removes && Prepend.Count + Append.Count + Put.Count == 0;
 
-        internal override OperationError? Check(int depth, ref OperationBudget budget)
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget)
         {
             foreach (var value in Prepend.Concat(Append).Concat(Remove).Concat(Put.Select(element => element.Value)))
             {
@@ -49,12 +51,14 @@ public abstract partial record Operation
             return ElementList.Check(RemoveAt, DataType.List, ref budget);
         }
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             foreach (var list in new[] { Prepend, Append, Remove, RemoveAt }) ElementList.Write(writer, list);
         }
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Removes && stager.RefuseRemoves(DataType.List) is { } refused) return refused;
             foreach (var position in ElementList.Distinct(Remove.Count == 0 ? RemoveAt : [.. RemoveAt, .. await PositionsOfValues(stager)]))
@@ -129,13 +133,16 @@ public abstract partial record Operation
     }
 }
 
-internal sealed class ListBuilder : ValueBuilder
+/// <summary>Computes the value of a list.</summary>
+public sealed class ListBuilder : ValueBuilder
 {
     private readonly List<ReadOnlyMemory<byte>> _values = [];
     private ReadOnlyMemory<byte> _last;
 
+    /// <summary>The element in the item of a position.</summary>
     public static ReadOnlyMemory<byte> ValueOf(in ItemView item) => item.PayloadMemory[^(WriteId.Skip(item.Payload).Length - 1)..];
 
+    /// <inheritdoc/>
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] != ItemPath.Element) return;
@@ -147,17 +154,13 @@ internal sealed class ListBuilder : ValueBuilder
         _last = item.PathMemory;
     }
 
+    /// <inheritdoc/>
     public override DataValue ToValue() => new DataValue.Elements(DataType.List, _values);
 }
 
-internal sealed class ListType() : TypeDefinition(DataType.List)
+internal sealed class ListType()
+    : TypeDefinition(DataType.List, new ItemShape { CanBeField = true, HasParts = true, ElementBytes = ItemPath.PositionBytes })
 {
-    public override bool CanBeField => true;
-
-    public override bool HasParts => true;
-
-    public override int? ElementBytes => ItemPath.PositionBytes;
-
     public override ValueBuilder NewValue() => new ListBuilder();
 
     public override Operation ReadOperation(ref WireReader reader, int depth) =>

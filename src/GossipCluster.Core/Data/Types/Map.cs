@@ -13,14 +13,17 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool Removes => Remove.Count > 0 || Update.Any(update => update.Operation.Removes);
 
-        internal override bool OnlyRemoves => Remove.Count + Update.Count > 0 && Update.All(update => update.Operation.OnlyRemoves);
+        /// <inheritdoc/>
+        public override bool OnlyRemoves => Remove.Count + Update.Count > 0 && Update.All(update => update.Operation.OnlyRemoves);
 
         /// <inheritdoc/>
         public override bool IsRepeatable => Remove.Count == 0 && Update.All(update => update.Operation.IsRepeatable);
 
-        internal override bool FitsFullKey => Update.Count == 0 || OnlyRemoves;
+        /// <inheritdoc/>
+        public override bool FitsFullKey => Update.Count == 0 || OnlyRemoves;
 
-        internal override OperationError? Check(int depth, ref OperationBudget budget)
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget)
         {
             var seen = Update.Count > 1 ? new HashSet<FieldName>() : null;
             foreach (var field in Remove)
@@ -39,7 +42,8 @@ public abstract partial record Operation
             return null;
         }
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             writer.WriteCount(Update.Count);
             foreach (var (field, operation) in Update)
@@ -66,7 +70,8 @@ public abstract partial record Operation
             return new UpdateMap(updates, removes);
         }
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Remove.Count > 0 && stager.RefuseRemoves(DataType.Map) is { } refused) return refused;
             stager.EnsurePresence();
@@ -93,7 +98,7 @@ public abstract partial record Operation
             budget.Spend(field.Bytes.Length);
             return !Enum.IsDefined(field.Type) ? OperationError.BadField($"The field '{field.Text}' has no known type.")
                 : field.Type == DataType.Limit ? OperationError.BadField($"The field '{field.Text}' is a limit. A limit needs a key of its own.")
-                : !ItemLayout.Of(field.Type).CanBeField
+                : !ItemLayout.Of(field.Type).Shape.CanBeField
                     ? OperationError.BadField($"The {field.Type.ToString().ToLowerInvariant()} '{field.Text}' needs a key of its own.")
                 : field.Bytes.Length <= OperationLimits.FieldNameBytesMax ? null
                 : OperationError.BadField($"The name of a field has {field.Bytes.Length} bytes; at most {OperationLimits.FieldNameBytesMax} are allowed.");
@@ -184,14 +189,9 @@ internal sealed class MapBuilder : ValueBuilder
     }
 }
 
-internal sealed class MapType() : TypeDefinition(DataType.Map)
+internal sealed class MapType()
+    : TypeDefinition(DataType.Map, new ItemShape { CanBeField = true, HasParts = true }, new WritePolicy { HasIncrements = true })
 {
-    public override bool CanBeField => true;
-
-    public override bool HasParts => true;
-
-    public override bool HasIncrements => true;
-
     public override ValueBuilder NewValue() => new MapBuilder();
 
     public override Operation ReadOperation(ref WireReader reader, int depth) => Operation.UpdateMap.Read(ref reader, depth);
@@ -210,7 +210,7 @@ internal sealed class MapType() : TypeDefinition(DataType.Map)
 
     public override ReadOnlySpan<byte> IdIn(byte node, ReadOnlySpan<byte> payload) => payload;
 
-    public override bool CanContain(ItemLayout field) => field.CanBeField;
+    public override bool CanContain(ItemLayout field) => field.Shape.CanBeField;
 
     protected override bool IsContent(byte node, ReadOnlySpan<byte> payload) => node == ItemPath.Presence && IsEmptyOrId(payload);
 }

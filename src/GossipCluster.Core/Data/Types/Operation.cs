@@ -9,11 +9,13 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>A client's write to one datum, as data. It is validated before it changes any state.</summary>
 /// <remarks>
 /// Each data type has one kind of operation. There is no merge function: an operation says which items it adds and which
-/// ones it supersedes, and items merge by their dots. Its virtual members declare all that requests, consensus and replicas must know.
+/// ones it supersedes, and items merge by their dots. Its virtual members declare what requests, consensus and replicas must know.
+/// Some operations declare more, as an <see cref="IEdit"/> or a <see cref="ReturningOperation"/>.
 /// </remarks>
 public abstract partial record Operation
 {
-    private protected Operation(DataType? type) => Type = type;
+    /// <summary>Creates one for a data type, or with null for any type.</summary>
+    protected Operation(DataType? type) => Type = type;
 
     /// <summary>The data type that the operation is for; null if it is for any type.</summary>
     public DataType? Type { get; }
@@ -33,17 +35,11 @@ public abstract partial record Operation
     /// <summary>What all members must be able to do before the operation may run; null if the previous release can run it.</summary>
     public virtual Capability? Needs => null;
 
-    /// <summary>True if it depends on the value without deciding. The first reachable primary runs such writes one by one.</summary>
-    internal virtual bool TakesTurns => false;
-
-    /// <summary>What a retry must have in common with the first attempt: see <see cref="WriteReceipt"/>.</summary>
-    internal virtual Operation ForReceipt => this;
-
     /// <summary>What the operation takes from a limit; 0 for all other operations.</summary>
     internal virtual long Takes => 0;
 
     /// <summary>True if the operation adds nothing.</summary>
-    internal virtual bool OnlyRemoves => false;
+    public virtual bool OnlyRemoves => false;
 
     /// <summary>
     /// True if applying the operation twice has the same effect as once. Such an operation can be sent to a second coordinator when the first is
@@ -57,51 +53,24 @@ public abstract partial record Operation
     /// <summary>True if it can add data, so that a node without free memory must not run it.</summary>
     public virtual bool AddsData => !OnlyRemoves;
 
-    /// <summary>True if only its effect shows whether it adds data.</summary>
-    internal virtual bool HasUnknownEffect => false;
-
     /// <summary>True if it may run on a key that is too large, so that such a key can be made smaller.</summary>
-    internal virtual bool FitsFullKey => OnlyRemoves;
-
-    /// <summary>True if its result may be the only copy of what it removes.</summary>
-    internal virtual bool ReturnsWhatItRemoves => false;
-
-    /// <summary>True if only a primary that has the whole key can run it, even with a context.</summary>
-    internal virtual bool NeedsState => false;
-
-    /// <summary>True if it must see the plain writes of its client's region, even if another region decides it.</summary>
-    internal virtual bool SeesOwnRegion => false;
-
-    /// <summary>True if it cannot be the content of a condition or of a replacement.</summary>
-    internal virtual bool StandsAlone => false;
-
-    /// <summary>Why it must be inside a <see cref="Conditional"/>; null if it can be a plain write.</summary>
-    internal virtual OperationError? RefusalIfPlain => null;
-
-    /// <inheritdoc cref="Types.Patience"/>
-    internal virtual Patience Patience => default;
+    public virtual bool FitsFullKey => OnlyRemoves;
 
     /// <summary>The first byte of its binary form: see <see cref="OperationWire"/>.</summary>
-    internal virtual byte Code => (byte)Type.GetValueOrDefault();
-
-    /// <summary>The binary form of its result; null if it has none.</summary>
-    internal virtual ICase<OperationResult>? ResultForm => null;
+    public virtual byte Code => (byte)Type.GetValueOrDefault();
 
     /// <summary>How many of the n copies the coordinator first catches up with, including its own; null for no barrier.</summary>
-    internal virtual int? BarrierOf(DataType type, int n) => TypeDefinition.Of(type).WritesAfterBarrier ? (n / 2) + 1 : null;
-
-    /// <summary>The operation to propose. If its parts can fail separately, those beyond the limits are marked as refused.</summary>
-    internal virtual Operation Checked(OperationLimits limits) => this;
+    public virtual int? BarrierOf(DataType type, int n) => TypeDefinition.Of(type).Policy.WritesAfterBarrier ? (n / 2) + 1 : null;
 
     /// <summary>Checks names and sizes. <paramref name="depth"/> is the number of maps around the operation.</summary>
-    internal virtual OperationError? Check(int depth, ref OperationBudget budget) => null;
+    public virtual OperationError? Check(int depth, ref OperationBudget budget) => null;
 
     /// <summary>Appends the binary form, without the data type.</summary>
-    internal abstract void Write(WireWriter writer);
+    public abstract void Write(WireWriter writer);
 
     /// <summary>Adds the effect on a key or field to the delta. If it returns an error, the content of the delta is void.</summary>
     /// <remarks>An operation with many elements awaits <see cref="OperationStager.Visit"/> for each.</remarks>
-    internal abstract Sliced<OperationError?> Stage(OperationStager stager);
+    public abstract Sliced<OperationError?> Stage(OperationStager stager);
 
     /// <summary>Removes the whole datum, whatever its type is.</summary>
     public sealed record Delete() : Operation(type: null)
@@ -115,11 +84,13 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool AddsData => false;
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
         }
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (stager.RefuseRemoves(stager.Type) is { } refused) return refused;
 
@@ -138,15 +109,19 @@ public abstract partial record Operation
         /// <summary>The only instance.</summary>
         public static readonly Touch Instance = new();
 
-        internal override bool OnlyRemoves => true;
+        /// <inheritdoc/>
+        public override bool OnlyRemoves => true;
 
-        internal override byte Code => OperationWire.TouchCode;
+        /// <inheritdoc/>
+        public override byte Code => OperationWire.TouchCode;
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
         }
 
-        internal override Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override Sliced<OperationError?> Stage(OperationStager stager)
         {
             stager.Ids.NoteDone();
             return stager.Cursor.HasValue ? null : OperationError.NotPresent("the key", stager.Type);

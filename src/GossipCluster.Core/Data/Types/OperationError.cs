@@ -81,16 +81,20 @@ public enum OperationProblem
 /// <param name="Type">The innermost data type that caused the error.</param>
 public sealed record OperationError(OperationProblem Problem, string Sentence, DataType Type)
 {
-    internal const string NeedsRoomSentence = "The reply needs more room. Nothing was changed.";
+    /// <summary>The text of <see cref="NeedsRoom"/>.</summary>
+    public const string NeedsRoomSentence = "The reply needs more room. Nothing was changed.";
 
     /// <summary>For a transaction: the bytes of the first reply that had no room. It can run again with more.</summary>
     public long? RoomNeeded { get; init; }
 
-    internal static OperationError TooLarge(string sentence, DataType type) => new(OperationProblem.TooLarge, sentence, type);
+    /// <summary>An operation or its result exceeds a limit.</summary>
+    public static OperationError TooLarge(string sentence, DataType type) => new(OperationProblem.TooLarge, sentence, type);
 
-    internal static OperationError NeedsRoom(long bytes) => TooLarge(NeedsRoomSentence, DataType.Map) with { RoomNeeded = bytes };
+    /// <summary>The operation has changed nothing, because its reply needs so many bytes.</summary>
+    public static OperationError NeedsRoom(long bytes) => TooLarge(NeedsRoomSentence, DataType.Map) with { RoomNeeded = bytes };
 
-    internal static OperationError KeyTooLarge(int bytes, int bytesMax, DataType type) =>
+    /// <summary>A key would exceed its limit.</summary>
+    public static OperationError KeyTooLarge(int bytes, int bytesMax, DataType type) =>
         TooLarge($"The state of the key has {bytes} bytes. Beyond {bytesMax} bytes, only removes are allowed.", type);
 
     internal static OperationError TooManyNotes() => TooLarge(

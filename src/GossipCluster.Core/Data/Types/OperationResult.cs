@@ -5,7 +5,8 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>What an operation returns to its client, besides success. The kernel carries it without looking inside.</summary>
 public abstract record OperationResult
 {
-    private protected OperationResult()
+    /// <summary>For the results of operations.</summary>
+    protected OperationResult()
     {
     }
 
@@ -13,13 +14,13 @@ public abstract record OperationResult
     public abstract long Size { get; }
 
     /// <summary>True if it contains stored data, and not only counts or confirmations.</summary>
-    internal abstract bool HasData { get; }
+    public abstract bool HasData { get; }
 
     /// <summary>Null if there are none. They have no form on the wire, because the node that ran the operation reports them.</summary>
-    internal IReadOnlyList<KeyEvent>? Events { get; init; }
+    public IReadOnlyList<KeyEvent>? Events { get; init; }
 
-    /// <summary>Appends what <see cref="Operation.ResultForm"/> reads.</summary>
-    internal abstract void Write(WireWriter writer);
+    /// <summary>Appends what <see cref="ReturningOperation.ResultForm"/> reads.</summary>
+    public abstract void Write(WireWriter writer);
 }
 
 /// <summary>A result as it arrives from another node. Only the operation that waits for it knows its form.</summary>
@@ -32,15 +33,15 @@ internal sealed record EncodedResult(byte[] Bytes) : OperationResult
 
     public override long Size => Bytes.Length;
 
-    internal override bool HasData => true;
+    public override bool HasData => true;
 
     /// <summary>Null if the bytes are no result of this operation. They need not be trusted.</summary>
     public OperationResult? ReadFor(Operation operation)
     {
         var reader = new WireReader(Bytes);
-        var result = operation.ResultForm?.Read(ref reader);
+        var result = (operation as ReturningOperation)?.ResultForm.Read(ref reader);
         return reader.AtEnd ? result : null;
     }
 
-    internal override void Write(WireWriter writer) => writer.WriteBytes(Bytes);
+    public override void Write(WireWriter writer) => writer.WriteBytes(Bytes);
 }

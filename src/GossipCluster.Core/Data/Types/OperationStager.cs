@@ -6,7 +6,7 @@ namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Builds the delta of an operation: the items that it adds, and those that it supersedes. For one write at a time.</summary>
 /// <remarks>The operation moves the <see cref="Cursor"/> through the key. The other parts apply to the items at its place.</remarks>
-internal sealed class OperationStager
+public sealed class OperationStager
 {
     // How many adds of one element, or enables of one flag, are kept side by side until they are settled.
     private const int UnsettledMax = 16;
@@ -24,7 +24,7 @@ internal sealed class OperationStager
     private bool _omitsPresence;
 
     /// <summary>Only reads the two clocks: the durable and staged dots, and those that every primary is known to have had.</summary>
-    public OperationStager(
+    internal OperationStager(
         ReplicaTable table, DeltaBuilder delta, SettledItems settled, DotSet.Builder stagedClock, DotSet.Builder stable, ShareRules rules)
     {
         _stagedClock = stagedClock;
@@ -38,35 +38,42 @@ internal sealed class OperationStager
         _expiry = new ExpiryStaging(Cursor, Writer, Ids, delta, stagedClock);
     }
 
+    /// <summary>Where in the key the operation is.</summary>
     public KeyCursor Cursor { get; }
 
     /// <summary>The bytes that the guards and selectors of all edits so far have read.</summary>
     public long GuardBytes { get; set; }
 
+    /// <summary>Adds items at the cursor.</summary>
     public ItemWriter Writer { get; }
 
+    /// <summary>Handles the id of a write that its client may repeat.</summary>
     public IdStaging Ids { get; }
 
-    public ShareStaging Shares { get; }
+    internal ShareStaging Shares { get; }
 
-    public SubtotalStaging Subtotals { get; }
+    internal SubtotalStaging Subtotals { get; }
 
+    /// <summary>Knows which writes can no longer be repeated.</summary>
     public SettledItems Settled { get; }
 
+    /// <summary>Supersedes items at the cursor.</summary>
     public RemoveStaging Removes =>
         _removes ??= new(Cursor, Writer, Ids, _expiry, NewReset(_seen, _context.Observed), _delta, _context.Observed, _unseen, Slicer)
         {
-            OwnNotes = TypeDefinition.Of(Type).NewRemoveNotes(this, _delta, _stagedClock),
+            OwnNotes = TypeDefinition.Of(Type).OwnRemoves?.NewRemoveNotes(this, _delta, _stagedClock),
         };
 
     /// <summary>The data type of the key.</summary>
-    public DataType Type { get; private set; }
+    internal DataType Type { get; private set; }
 
     /// <summary>True if the write is part of a decision.</summary>
     public bool Decides { get; private set; }
 
+    /// <summary>What the replica knows about the write.</summary>
     public ref readonly WriteContext Context => ref _context;
 
+    /// <summary>Pauses long operations.</summary>
     public Slicer Slicer { get; private set; } = Slicer.Unlimited;
 
     /// <summary>Adds the effect of a validated operation to the delta.</summary>
@@ -123,11 +130,11 @@ internal sealed class OperationStager
     /// <summary>Begins the notes of a reset.</summary>
     /// <param name="seen">What the client has read of shares.</param>
     /// <param name="observed">The clock of the client's context; null if the reset sees what this replica has.</param>
-    public ResetStaging NewReset(SeenShares? seen, DotSet? observed) =>
+    internal ResetStaging NewReset(SeenShares? seen, DotSet? observed) =>
         new(Cursor, Writer, _table, _stagedClock, _rules, _context with { Observed = observed }, observed is null ? null : seen);
 
     /// <summary>Forgets the last key, which may be large and deleted.</summary>
-    public void Release()
+    internal void Release()
     {
         _removes = null;
         Cursor.Release();
@@ -138,12 +145,12 @@ internal sealed class OperationStager
     public Slicer.Pause Visit(int bytes) => Slicer.Visit(Slicer.LookupBytes + bytes);
 
     /// <summary>Returns an error if this replica cannot coordinate removes.</summary>
-    public OperationError? RefuseRemoves(DataType type) => _context.MayRemove || _context.Observed is not null ? null : new OperationError(
+    internal OperationError? RefuseRemoves(DataType type) => _context.MayRemove || _context.Observed is not null ? null : new OperationError(
         OperationProblem.NeedsState,
         "Nothing was removed: no primary that has the state of the key can be reached. Try again later.", type);
 
     /// <summary>Makes the key or field exist, even if the update leaves it empty.</summary>
-    public void EnsurePresence()
+    internal void EnsurePresence()
     {
         if (_omitsPresence) return;
         using var presence = Cursor.Enter(ItemPath.Presence);
@@ -156,7 +163,7 @@ internal sealed class OperationStager
     /// other one must not have taken the place of an add that nobody removed.
     /// </remarks>
     /// <param name="content">What a list or sorted set stores in the item. It must not begin with 0.</param>
-    public void AddMember(ReadOnlySpan<byte> content = default)
+    internal void AddMember(ReadOnlySpan<byte> content = default)
     {
         if (Ids.IsDone()) return;
         var unsettled = 0;
@@ -187,10 +194,10 @@ internal sealed class OperationStager
     }
 
     /// <summary>Sets <see cref="WriteContext.HasCondition"/> for the write that has begun.</summary>
-    public void NoteCondition() => _context = _context with { HasCondition = true };
+    internal void NoteCondition() => _context = _context with { HasCondition = true };
 
     /// <summary>Stages the change of a write that has begun, with the expiry of its key.</summary>
-    public async Sliced<OperationError?> Stage(Operation operation)
+    internal async Sliced<OperationError?> Stage(Operation operation)
     {
         _seen = operation.Seen;
         if ((await operation.Stage(this) ?? _removes?.Refusal) is { } refused) return refused;

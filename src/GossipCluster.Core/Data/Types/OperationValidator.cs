@@ -10,7 +10,7 @@ public static class OperationValidator
     {
         var budget = new OperationBudget(operation.WithoutConditions() is Operation.Replace ? limits.ForReplacement() : limits);
         if ((Check(type, operation, 0, ref budget) ?? budget.Check(type)) is { } error) return error;
-        return operation.RefusalIfPlain;
+        return (operation as IEdit)?.RefusalIfPlain;
     }
 
     internal static OperationError? Check(DataType type, Operation operation, int depth, ref OperationBudget budget) =>
@@ -29,11 +29,12 @@ public static class OperationValidator
 }
 
 /// <summary>Adds up what an operation contains.</summary>
-internal struct OperationBudget(OperationLimits limits)
+public struct OperationBudget(OperationLimits limits)
 {
     private int _items;
     private long _bytes;
 
+    /// <summary>The limits of one operation.</summary>
     public OperationLimits Limits { get; } = limits;
 
     /// <summary>Counts one element, name or value.</summary>
@@ -43,7 +44,7 @@ internal struct OperationBudget(OperationLimits limits)
         _bytes += bytes;
     }
 
-    public readonly OperationError? Check(DataType type) =>
+    internal readonly OperationError? Check(DataType type) =>
         _items > Limits.OperationItemsMax
             ? OperationError.TooLarge($"The operation names {_items} elements and fields; at most {Limits.OperationItemsMax} are allowed in one.", type)
         : _bytes > Limits.OperationBytesMax

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
@@ -42,6 +43,10 @@ public static class OperationWire
         };
         return reader.Failed ? null : operation;
     }
+
+    /// <summary>True for a code that no module can use.</summary>
+    internal static bool IsReserved(byte code) =>
+        code is 0 or RestoreCode or ReplaceCode or ConditionalCode or TouchCode or SeenCode || ItemPath.IsType(code);
 
     /// <summary>Reads an operation inside another one, where it cannot have conditions.</summary>
     internal static Operation? Read(ref WireReader reader, int depth) => Read(reader.ReadByte(), ref reader, depth);

@@ -1,7 +1,7 @@
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>What the client of an operation is willing to wait for.</summary>
-internal readonly record struct Patience
+public readonly record struct Patience
 {
     /// <summary>How long the answer may wait for a change, if the operation only reads and finds nothing that it wants.</summary>
     public TimeSpan ForChange { get; init; }

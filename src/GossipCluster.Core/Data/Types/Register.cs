@@ -10,7 +10,8 @@ public abstract partial record Operation
     /// <summary>Writes a register.</summary>
     public sealed record Assign(ReadOnlyMemory<byte> Value) : Operation(DataType.Register)
     {
-        internal override OperationError? Check(int depth, ref OperationBudget budget)
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget)
         {
             budget.Spend(Value.Length);
             var bytesMax = budget.Limits.RegisterBytesMax;
@@ -18,9 +19,11 @@ public abstract partial record Operation
                 : OperationError.TooLarge($"The value of a register has {Value.Length} bytes; at most {bytesMax} are allowed.", DataType.Register);
         }
 
-        internal override void Write(WireWriter writer) => writer.WritePrefixed(Value.Span);
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer) => writer.WritePrefixed(Value.Span);
 
-        internal override Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override Sliced<OperationError?> Stage(OperationStager stager)
         {
             var (ids, writer, now) = (stager.Ids, stager.Writer, stager.Context.Now.UtcTicks);
             if (ids.IsNoted()) return null;
@@ -75,7 +78,8 @@ public abstract partial record DataValue
 /// <param name="Value">The bytes of the value.</param>
 public sealed record RegisterVersion(long Timestamp, Dot Dot, ReadOnlyMemory<byte> Value);
 
-internal sealed class RegisterBuilder : ValueBuilder
+/// <summary>Computes the value of a register.</summary>
+public sealed class RegisterBuilder : ValueBuilder
 {
     private static readonly Comparer<ReadOnlyMemory<byte>> ByBytes =
         Comparer<ReadOnlyMemory<byte>>.Create((a, b) => a.Span.SequenceCompareTo(b.Span));
@@ -83,10 +87,11 @@ internal sealed class RegisterBuilder : ValueBuilder
     private readonly List<(RegisterVersion Version, ReadOnlyMemory<byte> Id)> _versions = [];
     private HashSet<ReadOnlyMemory<byte>>? _replaced;
 
+    /// <inheritdoc/>
     public override bool HasValue => _versions.Count > 0;
 
     /// <summary>The timestamp of a version. A payload that begins with 0 has the id of the write first.</summary>
-    public static long TimestampOf(ReadOnlySpan<byte> payload) => new WireReader(payload[IdBytesOf(payload)..]).ReadSigned();
+    internal static long TimestampOf(ReadOnlySpan<byte> payload) => new WireReader(payload[IdBytesOf(payload)..]).ReadSigned();
 
     /// <summary>The bytes of a version.</summary>
     public static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> payload)
@@ -96,6 +101,7 @@ internal sealed class RegisterBuilder : ValueBuilder
         return payload[^reader.Remaining..];
     }
 
+    /// <inheritdoc/>
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] == ItemPath.Write)
@@ -128,10 +134,8 @@ internal sealed class RegisterBuilder : ValueBuilder
     }
 }
 
-internal sealed class RegisterType() : TypeDefinition(DataType.Register)
+internal sealed class RegisterType() : TypeDefinition(DataType.Register, new ItemShape { CanBeField = true })
 {
-    public override bool CanBeField => true;
-
     public override ValueBuilder NewValue() => new RegisterBuilder();
 
     public override Operation ReadOperation(ref WireReader reader, int depth) =>

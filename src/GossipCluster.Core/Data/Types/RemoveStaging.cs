@@ -9,9 +9,7 @@ namespace GossipCluster.Core.Data.Types;
 /// <c>observed</c> is the clock in the client's context, or null to remove what this replica has. <c>unseen</c> is the part of it that this
 /// replica lacks. If that arrives later, it stays removed (docs/design.md#0035).
 /// </remarks>
-internal sealed class RemoveStaging(
-    KeyCursor cursor, ItemWriter writer, IdStaging ids, ExpiryStaging expiry, ResetStaging resets, DeltaBuilder delta,
-    DotSet? observed, DotSet unseen, Slicer slicer)
+public sealed class RemoveStaging
 {
     // The items with ids that the client has not observed, and the ids that it has.
     private readonly List<ItemEdit> _unobserved = [];
@@ -19,15 +17,39 @@ internal sealed class RemoveStaging(
 
     // The key without the removed fields.
     private KeyEditor? _remaining;
+    private readonly KeyCursor _cursor;
+    private readonly ItemWriter _writer;
+    private readonly IdStaging _ids;
+    private readonly ExpiryStaging _expiry;
+    private readonly ResetStaging _resets;
+    private readonly DeltaBuilder _delta;
+    private readonly DotSet? _observed;
+    private readonly DotSet _unseen;
+    private readonly Slicer _slicer;
+
+    internal RemoveStaging(
+        KeyCursor cursor, ItemWriter writer, IdStaging ids, ExpiryStaging expiry, ResetStaging resets, DeltaBuilder delta,
+        DotSet? observed, DotSet unseen, Slicer slicer)
+    {
+        _cursor = cursor;
+        _writer = writer;
+        _ids = ids;
+        _expiry = expiry;
+        _resets = resets;
+        _delta = delta;
+        _observed = observed;
+        _unseen = unseen;
+        _slicer = slicer;
+    }
 
     /// <summary>Null unless the data type has notes of its own.</summary>
     public IRemoveNotes? OwnNotes { get; init; }
 
     /// <inheritdoc cref="ResetStaging.Refusal"/>
-    public OperationError? Refusal => resets.Refusal;
+    internal OperationError? Refusal => _resets.Refusal;
 
     /// <inheritdoc cref="ResetStaging.HasReset"/>
-    public bool HasReset => resets.HasReset;
+    internal bool HasReset => _resets.HasReset;
 
     /// <summary>Supersedes the observed items, and notes their writes, which may still be applied elsewhere.</summary>
     /// <param name="isBelow">True to include everything below this place.</param>
@@ -36,12 +58,12 @@ internal sealed class RemoveStaging(
     {
         _observedIds.Clear();
         _unobserved.Clear();
-        var fields = isBelow && !cursor.Path.IsEmpty ? _remaining ??= new KeyEditor().Start(cursor.Tree, slicer) : null;
+        var fields = isBelow && !_cursor.Path.IsEmpty ? _remaining ??= new KeyEditor().Start(_cursor.Tree, _slicer) : null;
         var isWhole = true;
-        foreach (var slice in cursor.Tree.Slices(isBelow ? slicer.SliceBytes : int.MaxValue, cursor.Path))
+        foreach (var slice in _cursor.Tree.Slices(isBelow ? _slicer.SliceBytes : int.MaxValue, _cursor.Path))
         {
             var bytes = Slicer.LookupBytes;
-            foreach (ref readonly var item in isBelow ? slice.Below(cursor.Path) : slice.At(cursor.Path))
+            foreach (ref readonly var item in isBelow ? slice.Below(_cursor.Path) : slice.At(_cursor.Path))
             {
                 // A busy key has many own notes, which come after its value.
                 if (OwnNotes is not null && !ItemPath.IsOfValue(item.Path)) break;
@@ -58,62 +80,62 @@ internal sealed class RemoveStaging(
             isWhole &= SupersedeIfRepeated(item, fields);
         }
 
-        if (cursor.Path.IsEmpty && isWhole && delta.HasGroup) expiry.Supersede(observed);
-        var count = isBelow ? await delta.EndGroup(cursor.Path.ToArray(), isBelow, slicer) : delta.EndGroup(cursor.Path, isBelow);
-        if (count > 0) await ids.NoteRemoved(isBelow, slicer);
-        ids.ForgetKept();
+        if (_cursor.Path.IsEmpty && isWhole && _delta.HasGroup) _expiry.Supersede(_observed);
+        var count = isBelow ? await _delta.EndGroup(_cursor.Path.ToArray(), isBelow, _slicer) : _delta.EndGroup(_cursor.Path, isBelow);
+        if (count > 0) await _ids.NoteRemoved(isBelow, _slicer);
+        _ids.ForgetKept();
         OwnNotes?.End();
         NoteUnseen(isBelow);
-        await resets.End(isBelow, fields, slicer);
-        return count > 0 || observed is not null;
+        await _resets.End(isBelow, fields, _slicer);
+        return count > 0 || _observed is not null;
     }
 
     /// <summary>Hides the removed fields from the updates of the same write.</summary>
-    public void HideFields() => cursor.Tree = _remaining!.Apply();
+    public void HideFields() => _cursor.Tree = _remaining!.Apply();
 
-    private Slicer.Pause Visit(int bytes) => _remaining?.Visit(bytes) ?? slicer.Visit(bytes);
+    private Slicer.Pause Visit(int bytes) => _remaining?.Visit(bytes) ?? _slicer.Visit(bytes);
 
     /// <summary>Returns false if the item stays for certain, because the client has not observed it and it has no id.</summary>
     private bool SupersedeIfObserved(in ItemView item, KeyEditor? fields)
     {
-        if (!ItemPath.IsOfValue(item.Path) || (cursor.IsRemoved(item) && !TakesHidden(item))) return true;
+        if (!ItemPath.IsOfValue(item.Path) || (_cursor.IsRemoved(item) && !TakesHidden(item))) return true;
         if (OwnNotes?.Spares(item) == true) return true;
         var id = WriteId.Of(item.Path, item.Payload);
-        var isObserved = observed?.Contains(cursor.WriterOf(item), item.Counter) != false;
-        if (ResetStaging.Concerns(item)) isObserved = resets.Take(item, isObserved);
+        var isObserved = _observed?.Contains(_cursor.WriterOf(item), item.Counter) != false;
+        if (ResetStaging.Concerns(item)) isObserved = _resets.Take(item, isObserved);
         if (!isObserved)
         {
             if (!id.IsEmpty) _unobserved.Add(ItemEdit.Drop(item));
             return !id.IsEmpty;
         }
 
-        if (!id.IsEmpty && observed is not null) _observedIds.Add(WriteId.NumberOf(id));
-        if (OwnNotes?.TryTake(item) != true) ids.Keep(id);
+        if (!id.IsEmpty && _observed is not null) _observedIds.Add(WriteId.NumberOf(id));
+        if (OwnNotes?.TryTake(item) != true) _ids.Keep(id);
         if (ItemPath.IsNote(item.Path, item.Payload)) return true;
-        writer.Supersede(item);
+        _writer.Supersede(item);
         fields?.Add(ItemEdit.Drop(item));
         return true;
     }
 
     /// <summary>A client that has seen an expired item removes it, too: the key may have been renewed elsewhere.</summary>
     private bool TakesHidden(in ItemView item) =>
-        (observed is not null && cursor.HasExpired(item)) || OwnNotes?.TakesHidden(item) == true;
+        (_observed is not null && _cursor.HasExpired(item)) || OwnNotes?.TakesHidden(item) == true;
 
     /// <summary>What an observed write has added on another node counts as observed too. Returns false if the item stays.</summary>
     private bool SupersedeIfRepeated(in ItemEdit item, KeyEditor? fields)
     {
         if (ItemPath.IsNote(item.Path.Span, item.Content)) return true;
         if (!_observedIds.Contains(WriteId.NumberOf(WriteId.Of(item.Path.Span, item.Content)))) return false;
-        delta.Supersede(item.Slot, item.Counter);
+        _delta.Supersede(item.Slot, item.Counter);
         fields?.Add(item);
         return true;
     }
 
     private void NoteUnseen(bool isBelow)
     {
-        if (unseen.IsEmpty || cursor.Notes?.HasUnseen(cursor.Path.IsEmpty ? [] : cursor.Path[1..], unseen) == true) return;
-        writer.Payload.WriteByte(isBelow ? (byte)1 : (byte)0);
-        unseen.Write(writer.Payload);
-        writer.AddNote(ItemPath.Unseen);
+        if (_unseen.IsEmpty || _cursor.Notes?.HasUnseen(_cursor.Path.IsEmpty ? [] : _cursor.Path[1..], _unseen) == true) return;
+        _writer.Payload.WriteByte(isBelow ? (byte)1 : (byte)0);
+        _unseen.Write(_writer.Payload);
+        _writer.AddNote(ItemPath.Unseen);
     }
 }

@@ -33,9 +33,11 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool Removes => true;
 
-        internal override bool FitsFullKey => true;
+        /// <inheritdoc/>
+        public override bool FitsFullKey => true;
 
-        internal override byte Code => AllowsDuplicates ? OperationWire.RestoreCode : OperationWire.ReplaceCode;
+        /// <inheritdoc/>
+        public override byte Code => AllowsDuplicates ? OperationWire.RestoreCode : OperationWire.ReplaceCode;
 
         internal static Replace? Read(ref WireReader reader, byte code) => OperationWire.ReadContent(ref reader) is { } content
             ? new(content) { ExpiresAt = Moment.Read(ref reader), AllowsDuplicates = code == OperationWire.RestoreCode }
@@ -50,23 +52,27 @@ public abstract partial record Operation
             return context with { TimeToLive = asked with { Renewed = renewed ?? asked.Default ?? TimeToLive.Never } };
         }
 
-        internal override int? BarrierOf(DataType type, int n) => (n / 2) + 1;
+        /// <inheritdoc/>
+        public override int? BarrierOf(DataType type, int n) => (n / 2) + 1;
 
-        internal override OperationError? Check(int depth, ref OperationBudget budget)
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget)
         {
-            if (depth > 0 || Content is { Type: null } or { StandsAlone: true } or Replace or ChangeRights)
+            if (depth > 0 || Content is { Type: null } or ReturningOperation or Replace or ChangeRights)
                 return new(OperationProblem.WrongType, "A replacement must set the value of a whole key.", Type.GetValueOrDefault());
             if (Content.Check(depth, ref budget) is { } invalid) return invalid;
             return Content is ChangeLimit limit && limit.Initial + limit.By is < 0 or > ChangeLimit.StockMax ? ChangeLimit.Overflow : null;
         }
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             OperationWire.Write(writer, Content);
             Moment.Write(writer, ExpiresAt);
         }
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Content is ChangeLimit limit)
             {

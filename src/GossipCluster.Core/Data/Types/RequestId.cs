@@ -4,13 +4,14 @@ namespace GossipCluster.Core.Data.Types;
 /// <param name="Session">A name that only one running request has. Later requests use it again.</param>
 /// <param name="Number">Greater than that of the session's earlier requests.</param>
 /// <param name="IsRepeat">True if an earlier attempt may have taken effect, or still may.</param>
-internal readonly record struct RequestId(ulong Session, ulong Number, bool IsRepeat);
+public readonly record struct RequestId(ulong Session, ulong Number, bool IsRepeat);
 
 /// <summary>An operation whose clients have no idempotency keys. Its node gives it an id, and repeats it after a lost attempt.</summary>
-internal interface IHasRequestId
+public interface IHasRequestId
 {
     /// <summary>Null for an operation that only reads, and before its request begins.</summary>
     RequestId? Id { get; }
 
+    /// <summary>The same operation with this id.</summary>
     Operation WithId(RequestId id);
 }

@@ -28,16 +28,16 @@ internal readonly record struct ScorePart(double Number, long? Timestamp, UInt12
 }
 
 /// <summary>Computes the score of one member from its items: the last score that was set, plus all shares.</summary>
-internal sealed class Score
+public sealed class Score
 {
     private readonly List<ScorePart> _parts = [];
     private ChainedShares _shares;
 
     /// <inheritdoc cref="ChainedShares.Counting"/>
-    public List<Share>? Shares => _shares.Counting;
+    internal List<Share>? Shares => _shares.Counting;
 
     /// <summary>Infinity minus infinity is 0.</summary>
-    public double Sum
+    internal double Sum
     {
         get
         {
@@ -46,22 +46,22 @@ internal sealed class Score
         }
     }
 
-    public static Tally TallyOf(long position, (double High, double Low) sum) =>
+    internal static Tally TallyOf(long position, (double High, double Low) sum) =>
         new(position, BitConverter.DoubleToInt64Bits(sum.High), BitConverter.DoubleToInt64Bits(sum.Low));
 
     /// <summary>The numbers whose sum is a tally.</summary>
-    public static List<double> TermsOf(in Tally tally) => tally.Low == 0
+    internal static List<double> TermsOf(in Tally tally) => tally.Low == 0
         ? [BitConverter.Int64BitsToDouble(tally.High)]
         : [BitConverter.Int64BitsToDouble(tally.High), BitConverter.Int64BitsToDouble(tally.Low)];
 
     /// <summary>The numbers that take what was reset out of a share.</summary>
-    public static IEnumerable<double> TermsOfBase(in Share share) => share.Base.High == 0 ? [] : TermsOf(share.Base).Select(term => -term);
+    internal static IEnumerable<double> TermsOfBase(in Share share) => share.Base.High == 0 ? [] : TermsOf(share.Base).Select(term => -term);
 
     /// <summary>True if the total was infinite when it was reset. No later increment has changed it, so nothing is left.</summary>
-    public static bool IsSpent(in Share share) => !double.IsFinite(BitConverter.Int64BitsToDouble(share.Base.High));
+    internal static bool IsSpent(in Share share) => !double.IsFinite(BitConverter.Int64BitsToDouble(share.Base.High));
 
     /// <summary>The numbers whose sum is what counts of a share.</summary>
-    public static IEnumerable<double> TermsOf(Share share) => IsSpent(share) ? [] : TermsOf(share.Total).Concat(TermsOfBase(share));
+    internal static IEnumerable<double> TermsOf(Share share) => IsSpent(share) ? [] : TermsOf(share.Total).Concat(TermsOfBase(share));
 
     /// <summary>Adds an item that no note hides.</summary>
     public void Add(in ItemView item, KeyNotes? notes)
@@ -70,7 +70,7 @@ internal sealed class Score
         else _parts.Add(ScorePart.Of(item));
     }
 
-    public void Clear()
+    internal void Clear()
     {
         _parts.Clear();
         _shares = default;

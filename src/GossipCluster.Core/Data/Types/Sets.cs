@@ -14,20 +14,25 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool Removes => Remove.Count > 0;
 
-        internal override bool OnlyRemoves => Add.Count == 0 && Remove.Count > 0;
+        /// <inheritdoc/>
+        public override bool OnlyRemoves => Add.Count == 0 && Remove.Count > 0;
 
-        internal override bool FitsFullKey => Add.Count == 0;
+        /// <inheritdoc/>
+        public override bool FitsFullKey => Add.Count == 0;
 
-        internal override OperationError? Check(int depth, ref OperationBudget budget) =>
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget) =>
             ElementList.Check(Add, DataType.Set, ref budget) ?? ElementList.Check(Remove, DataType.Set, ref budget);
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             ElementList.Write(writer, Add);
             ElementList.Write(writer, Remove);
         }
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Remove.Count > 0 && stager.RefuseRemoves(DataType.Set) is { } refused) return refused;
             var added = Remove.Count == 0 || Add.Count == 0 ? null : new HashSet<ReadOnlyMemory<byte>>(Add, ElementList.ByContent);
@@ -49,11 +54,14 @@ public abstract partial record Operation
     /// <summary>Adds elements to a grow-only set.</summary>
     public sealed record AddToGSet(IReadOnlyList<ReadOnlyMemory<byte>> Add) : Operation(DataType.GSet)
     {
-        internal override OperationError? Check(int depth, ref OperationBudget budget) => ElementList.Check(Add, DataType.GSet, ref budget);
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget) => ElementList.Check(Add, DataType.GSet, ref budget);
 
-        internal override void Write(WireWriter writer) => ElementList.Write(writer, Add);
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer) => ElementList.Write(writer, Add);
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             await ElementList.StageAdds(stager, Add);
             return null;
@@ -86,19 +94,20 @@ internal sealed class SetBuilder(DataType type) : ValueBuilder
 }
 
 /// <summary>What the operations of sets, gsets and HLLs have in common: lists of elements.</summary>
-internal static class ElementList
+public static class ElementList
 {
     /// <summary>Compares elements by their bytes.</summary>
     public static readonly IEqualityComparer<ReadOnlyMemory<byte>> ByContent = EqualityComparer<ReadOnlyMemory<byte>>.Create(
         (x, y) => x.Span.SequenceEqual(y.Span), element => (int)Key.HashOf(element.Span));
 
+    /// <summary>The elements without repetitions.</summary>
     public static IEnumerable<ReadOnlyMemory<byte>> Distinct(IReadOnlyList<ReadOnlyMemory<byte>> elements) =>
         elements.Count <= 1 ? elements : elements.Distinct(ByContent);
 
     /// <summary>A set for finding duplicates among so many elements; null if there can be none.</summary>
     public static HashSet<ReadOnlyMemory<byte>>? NewSeen(int count) => count > 1 ? new(ByContent) : null;
 
-    public static OperationError? Check(IReadOnlyList<ReadOnlyMemory<byte>> elements, DataType type, ref OperationBudget budget)
+    internal static OperationError? Check(IReadOnlyList<ReadOnlyMemory<byte>> elements, DataType type, ref OperationBudget budget)
     {
         for (var i = 0; i < elements.Count; i++)
         {
@@ -111,7 +120,7 @@ internal static class ElementList
     }
 
     /// <summary>Adds each element. Concurrent removes have not seen the new dot, so the element survives them.</summary>
-    public static async Sliced StageAdds(OperationStager stager, IReadOnlyList<ReadOnlyMemory<byte>> elements)
+    internal static async Sliced StageAdds(OperationStager stager, IReadOnlyList<ReadOnlyMemory<byte>> elements)
     {
         stager.EnsurePresence();
         var seen = NewSeen(elements.Count);
@@ -124,15 +133,17 @@ internal static class ElementList
         }
     }
 
-    public static OperationError NotPresent(ReadOnlyMemory<byte> element, DataType type) =>
+    internal static OperationError NotPresent(ReadOnlyMemory<byte> element, DataType type) =>
         OperationError.NotPresent(Encoding.UTF8.GetString(element.Span), type);
 
+    /// <summary>Appends the count, and then each element.</summary>
     public static void Write(WireWriter writer, IReadOnlyList<ReadOnlyMemory<byte>> elements)
     {
         writer.WriteCount(elements.Count);
         for (var i = 0; i < elements.Count; i++) writer.WritePrefixed(elements[i].Span);
     }
 
+    /// <summary>Reads what <see cref="Write"/> wrote. The result is void if the reader has failed.</summary>
     public static ReadOnlyMemory<byte>[] Read(ref WireReader reader)
     {
         var elements = new ReadOnlyMemory<byte>[reader.ReadCount(1)];
@@ -141,12 +152,8 @@ internal static class ElementList
     }
 }
 
-internal sealed class SetType(DataType type) : TypeDefinition(type)
+internal sealed class SetType(DataType type) : TypeDefinition(type, new ItemShape { CanBeField = true, HasParts = true })
 {
-    public override bool CanBeField => true;
-
-    public override bool HasParts => true;
-
     public override ValueBuilder NewValue() => new SetBuilder(Type);
 
     public override Operation ReadOperation(ref WireReader reader, int depth) =>

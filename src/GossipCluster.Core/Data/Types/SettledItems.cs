@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Data.Types;
 /// Deletes what a replica keeps only until all members agree: notes about writes that could be repeated and about removes (docs/design.md#0034, 0035), and expired items
 /// (docs/design.md#0036).
 /// </summary>
-internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
+public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 {
     // By the hash of a key: whether a share has outlived a reset there. Only then can a missing share mean damage, which is slow to check.
     private readonly BitArray _outlivedResets = new(4096);
@@ -22,18 +22,18 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// Until then, everything is settled. Writes with older ids are accepted by no node, and all their effects are known here. Keys that expired earlier can be renewed by no node. In
     /// milliseconds since 1970 UTC.
     /// </summary>
-    public long UpTo { get; set; }
+    internal long UpTo { get; set; }
 
     /// <summary>
     /// The same for keys that expired, if some members have been away for so long that nobody waits for them. In milliseconds since 1970 UTC.
     /// </summary>
-    public long ExpiredUpTo { get; set; }
+    internal long ExpiredUpTo { get; set; }
 
     /// <summary>
     /// The clocks of all members have passed this time, and this replica has everything that they did before. So no node can renew a key
     /// that expired until then, although writes to it may still be repeated. In milliseconds since 1970 UTC.
     /// </summary>
-    public long PassedUpTo { get; set; }
+    internal long PassedUpTo { get; set; }
 
     /// <summary>
     /// The clock of this replica when it last began to compare itself with all members. It has received all that they had then, so the dots in notes from before cannot arrive any more.
@@ -44,13 +44,13 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// Dots that every member with data had when the writes up to <see cref="UpTo"/> were made. This replica has all that the members did
     /// before they had these dots, also what they had only proposed then (docs/design.md#0052).
     /// </summary>
-    public DotSet Agreed { get; set; } = DotSet.Empty;
+    internal DotSet Agreed { get; set; } = DotSet.Empty;
 
     /// <summary>True if a fold waits until more dots are <see cref="Agreed"/>.</summary>
-    public bool AwaitsAgreement { get; set; }
+    internal bool AwaitsAgreement { get; set; }
 
     /// <summary>True if all members have an item. Otherwise they will be asked.</summary>
-    public bool AskIfAgreed(in ItemView item)
+    internal bool AskIfAgreed(in ItemView item)
     {
         var isAgreed = IsAgreed(item);
         AwaitsAgreement |= !isAgreed;
@@ -67,7 +67,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// <param name="isUndamaged">Is asked before leftovers, or notes that have lost their share, are deleted. Null keeps them.</param>
     /// <param name="slicer">Pauses inside a large key. The caller must not change <see cref="UpTo"/>, <see cref="ExpiredUpTo"/> or <see cref="CompleteSince"/> during a pause.</param>
     /// <returns>Whether something must be kept for now, and when the first visible item with a lifespan expires.</returns>
-    public async Sliced<(bool IsOpen, long FirstEnd)> Delete(
+    internal async Sliced<(bool IsOpen, long FirstEnd)> Delete(
         Key key, ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
@@ -147,7 +147,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     }
 
     /// <summary>Supersedes the value of a key and its records. Adds no note about their ids: notes would fill the memory.</summary>
-    public async Sliced Evict(ItemTree tree, Slicer slicer)
+    internal async Sliced Evict(ItemTree tree, Slicer slicer)
     {
         var (dots, isWhole) = (new DotBitmap(), true);
         var owners = new DotSet.Builder();
@@ -158,7 +158,7 @@ internal sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
                 var stays = ItemPath.IsAboutRemoves(item.Path) || ItemPath.IsNote(item.Path, item.Payload) || ItemPath.IsAlias(item.Path);
                 if (stays) isWhole = false;
                 else dots.Add(item.Slot, item.Counter);
-                TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).AddOwners(item, owners);
+                TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).OwnRemoves?.AddOwners(item, owners);
             }
 
             await slicer.Visit(slice.ByteCount);

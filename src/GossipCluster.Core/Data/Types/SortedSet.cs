@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Data.Types;
 public sealed record ScoredMember(ReadOnlyMemory<byte> Name, double Score)
 {
     /// <summary>By score, then by name.</summary>
-    internal static readonly IComparer<ScoredMember> Order =
+    public static readonly IComparer<ScoredMember> Order =
         Comparer<ScoredMember>.Create((x, y) => x.Score.CompareTo(y.Score) is not 0 and var order ? order : x.Name.Span.SequenceCompareTo(y.Name.Span));
 }
 
@@ -32,10 +32,10 @@ public abstract partial record Operation
             Forms.Bytes(int.MaxValue), Forms.Real, (name, score) => new ScoredMember(name, score), member => (member.Name, member.Score)));
 
         /// <summary>True if the scores are added to the present ones. Only for writes without an id.</summary>
-        internal bool IsIncrement { get; init; }
+        public bool IsIncrement { get; init; }
 
         /// <summary>True if increments are added as <see cref="DecimalAmount"/>. Not sent: commands stage their own operations.</summary>
-        internal bool IsDecimal { get; init; }
+        public bool IsDecimal { get; init; }
 
         /// <inheritdoc/>
         public override bool Removes => Remove.Count > 0;
@@ -43,21 +43,25 @@ public abstract partial record Operation
         /// <inheritdoc/>
         public override bool IsRepeatable => !Removes && !IsIncrement;
 
-        internal override bool OnlyRemoves => Removes && Add.Count == 0;
+        /// <inheritdoc/>
+        public override bool OnlyRemoves => Removes && Add.Count == 0;
 
         internal static UpdateSortedSet Read(ref WireReader reader) => new(Members.Read(ref reader), ElementList.Read(ref reader)) { IsIncrement = Forms.Flag.Read(ref reader) };
 
-        internal override OperationError? Check(int depth, ref OperationBudget budget) =>
+        /// <inheritdoc/>
+        public override OperationError? Check(int depth, ref OperationBudget budget) =>
             ElementList.Check([.. Add.Select(member => member.Name), .. Remove], DataType.SortedSet, ref budget);
 
-        internal override void Write(WireWriter writer)
+        /// <inheritdoc/>
+        public override void Write(WireWriter writer)
         {
             Members.Write(writer, Add);
             ElementList.Write(writer, Remove);
             Forms.Flag.Write(writer, IsIncrement);
         }
 
-        internal override async Sliced<OperationError?> Stage(OperationStager stager)
+        /// <inheritdoc/>
+        public override async Sliced<OperationError?> Stage(OperationStager stager)
         {
             if (Removes && stager.RefuseRemoves(DataType.SortedSet) is { } refused) return refused;
             foreach (var name in Removes ? Remove.Except(Add.Select(member => member.Name), ElementList.ByContent) : [])
@@ -141,19 +145,21 @@ public abstract partial record DataValue
     public sealed record Scores(IReadOnlyList<ScoredMember> Members) : DataValue(DataType.SortedSet)
     {
         /// <summary>The numbers whose sum is the score of the only member; null if there are more members or none.</summary>
-        internal List<double>? Terms { get; init; }
+        public List<double>? Terms { get; init; }
 
         /// <summary>For <see cref="SeenShares"/>; null if no member has a share with a chain.</summary>
         internal List<SharesAt>? Shares { get; init; }
     }
 }
 
-internal sealed class SortedSetBuilder : ValueBuilder
+/// <summary>Computes the value of a sorted set.</summary>
+public sealed class SortedSetBuilder : ValueBuilder
 {
     private readonly List<ScoredMember> _members = [];
     private readonly Score _score = new();
     private List<SharesAt>? _shares;
 
+    /// <inheritdoc/>
     public override void Take(ReadOnlySpan<byte> path, in ItemView item, ReplicaTable table, KeyNotes? notes)
     {
         if (path[0] != ItemPath.Element) return;
@@ -166,8 +172,10 @@ internal sealed class SortedSetBuilder : ValueBuilder
         if (!hadShares && _score.Shares is { } shares) (_shares ??= []).Add(new SharesAt(item.PathMemory, shares));
     }
 
+    /// <inheritdoc/>
     public override DataValue ToValue() => ToValue(Slicer.Unlimited).GetResult();
 
+    /// <inheritdoc/>
     public override async Sliced<DataValue> ToValue(Slicer slicer)
     {
         await slicer.Sort(_members, ScoredMember.Order);
@@ -175,12 +183,8 @@ internal sealed class SortedSetBuilder : ValueBuilder
     }
 }
 
-internal sealed class SortedSetType() : TypeDefinition(DataType.SortedSet)
+internal sealed class SortedSetType() : TypeDefinition(DataType.SortedSet, new ItemShape { CanBeField = true, HasParts = true })
 {
-    public override bool CanBeField => true;
-
-    public override bool HasParts => true;
-
     public override ValueBuilder NewValue() => new SortedSetBuilder();
 
     public override Operation ReadOperation(ref WireReader reader, int depth) => Operation.UpdateSortedSet.Read(ref reader);

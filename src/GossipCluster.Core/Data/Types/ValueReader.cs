@@ -5,7 +5,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Computes the value of a key from its live items, in one pass.</summary>
-internal static class ValueReader
+public static class ValueReader
 {
     [field: ThreadStatic]
     private static List<ItemView> Scratch => field ??= [];
@@ -27,7 +27,7 @@ internal static class ValueReader
     }
 
     /// <summary>True if the key exists. For the parameters see <see cref="Read(ItemTree, ReplicaTable, long)"/>.</summary>
-    public static bool Exists(ItemTree tree, ReplicaTable table, long now) => Exists(tree, KeyNotes.Of(tree, table, now));
+    internal static bool Exists(ItemTree tree, ReplicaTable table, long now) => Exists(tree, KeyNotes.Of(tree, table, now));
 
     /// <summary>True if a key with these notes exists.</summary>
     public static bool Exists(ItemTree tree, KeyNotes? notes)
@@ -36,7 +36,7 @@ internal static class ValueReader
         {
             if (!ItemPath.IsOfValue(item.Path)) return false;
 
-            if (!TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).CanMakeKeyExist(item.Path)) return false;
+            if (TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).Sweeper?.CanMakeKeyExist(item.Path) == false) return false;
             if (!ItemPath.IsNote(item.Path, item.Payload) && notes?.Has(item) != true) return true;
         }
 
@@ -44,7 +44,7 @@ internal static class ValueReader
     }
 
     /// <summary>When the key expires, in milliseconds since 1970 UTC; <see cref="Lifespan.Never"/> if it does not, and 0 if it has or does not exist.</summary>
-    public static long EndOf(ItemTree tree, ReplicaTable table, long now) =>
+    internal static long EndOf(ItemTree tree, ReplicaTable table, long now) =>
         tree.IsEmpty ? 0 : tree.CanExpire ? EndOf(tree, KeyNotes.Of(tree, table, now)!) : Lifespan.Never;
 
     /// <summary>The same for a key that has notes.</summary>
@@ -67,9 +67,8 @@ internal static class ValueReader
     private static DataValue? TryReadAtOnce(ItemTree tree, ReplicaTable table, long now)
     {
         var root = tree.RootByte;
-        var type = TypeDefinition.Of(ItemPath.TypeOf(root));
-        if (tree.ByteCount > type.ReadAtOnceBytesMax) return null;
-        if (tree.Root is byte[] leaf && type.TryReadLeaf(leaf) is { } plain) return plain;
+        if (TypeDefinition.Of(ItemPath.TypeOf(root)).FastReader is not { } reader || tree.ByteCount > reader.BytesMax) return null;
+        if (tree.Root is byte[] leaf && reader.TryReadLeaf(leaf) is { } plain) return plain;
 
         var items = Scratch;
         KeyNotes? notes = null;
@@ -79,7 +78,7 @@ internal static class ValueReader
             CollectUntilNotes(tree, root, notes, items);
         }
 
-        return type.TryReadAtOnce(CollectionsMarshal.AsSpan(items), table, notes);
+        return reader.TryRead(CollectionsMarshal.AsSpan(items), table, notes);
     }
 
     /// <summary>Fills a list with the items of the value that count. Returns false if other items follow them.</summary>
@@ -114,7 +113,7 @@ internal static class ValueReader
     }
 
     /// <summary>Adds an item to the value, unless it is a note or a note hides it.</summary>
-    public static void Take(in ItemView item, ReplicaTable table, KeyNotes? notes, ref ValueBuilder? value)
+    internal static void Take(in ItemView item, ReplicaTable table, KeyNotes? notes, ref ValueBuilder? value)
     {
         if (!Counts(item, notes)) return;
         value ??= TypeDefinition.Of(ItemPath.TypeOf(item.Path[0])).NewValue();
@@ -133,5 +132,6 @@ internal static class ValueReader
         return type == DataType.Register;
     }
 
+    /// <summary>Null if there is no builder, or if it got only notes.</summary>
     public static DataValue? ValueOf(ValueBuilder? value) => value is { HasValue: true } ? value.ToValue() : null;
 }

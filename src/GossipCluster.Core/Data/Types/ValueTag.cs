@@ -33,7 +33,8 @@ public static class ValueTag
         return tag;
     }
 
-    internal static ulong Add(ulong tag, ReadOnlySpan<byte> bytes) => Add(tag, XxHash3.HashToUInt64(bytes));
+    /// <summary>Mixes bytes into a tag.</summary>
+    public static ulong Add(ulong tag, ReadOnlySpan<byte> bytes) => Add(tag, XxHash3.HashToUInt64(bytes));
 
     internal static ulong Add(ulong tag, Int128 number) =>
         XxHash3.HashToUInt64(MemoryMarshal.AsBytes<ulong>([tag, (ulong)number, (ulong)(number >> 64)]));

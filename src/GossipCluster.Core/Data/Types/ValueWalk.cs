@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>Collects the value of a key that may be large. The tree must not be empty.</summary>
-internal sealed class ValueWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes) : KeyWalk(tree, table, notes)
+public sealed class ValueWalk(ItemTree tree, ReplicaTable table, KeyNotes? notes) : KeyWalk(tree, table, notes)
 {
     private readonly byte _root = tree.RootByte;
     private ValueBuilder? _value;
@@ -14,14 +14,17 @@ internal sealed class ValueWalk(ItemTree tree, ReplicaTable table, KeyNotes? not
     /// <summary>No item of the value expires before this time, in milliseconds since 1970 UTC.</summary>
     public long ValidUntil { get; private set; } = Lifespan.Never;
 
+    /// <inheritdoc/>
     protected override bool EndsAt(ReadOnlySpan<byte> path) => path[0] != _root || !ItemPath.IsOfValue(path);
 
+    /// <inheritdoc/>
     protected override void Take(in ItemView item)
     {
         ValueReader.Take(item, Table, Notes, ref _value);
         if (Notes?.HasExpired(item) == false) ValidUntil = Math.Min(ValidUntil, Notes.EndOf(item));
     }
 
+    /// <inheritdoc/>
     protected override bool TryTake(IdRun run)
     {
         _value ??= TypeDefinition.Of(ItemPath.TypeOf(_root)).NewValue();

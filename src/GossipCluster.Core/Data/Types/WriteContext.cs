@@ -20,10 +20,10 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     internal long RefusedUpTo { get; init; }
 
     /// <summary>True if the write is acknowledged only when more nodes than a majority of one region have it.</summary>
-    internal bool NeedsMoreThanMajority { get; init; }
+    public bool NeedsMoreThanMajority { get; init; }
 
     /// <summary>True if the write depends on the value of its key, as the taking of a lock does.</summary>
-    internal bool HasCondition { get; init; }
+    public bool HasCondition { get; init; }
 
     /// <summary>True if the operation has passed <see cref="OperationValidator"/> on this node.</summary>
     internal bool IsValidated { get; init; }
@@ -32,11 +32,11 @@ public readonly record struct WriteContext(DateTimeOffset Now, DotSet? Observed 
     internal Func<DotSet, DotSet>? BreakCover { get; init; }
 
     /// <summary>Only for tests of stored data: stages an increment as a share without a chain, as 0.3 did.</summary>
-    internal Action<OperationStager, double>? StageOldShare { get; init; }
+    public Action<OperationStager, double>? StageOldShare { get; init; }
 
     /// <summary>True if a key or field shall exist only while it has content, as in Redis.</summary>
-    internal bool OmitsPresence { get; init; }
+    public bool OmitsPresence { get; init; }
 
     /// <summary>True for a key of an atomic bucket, which has no concurrent writes.</summary>
-    internal bool IsAtomic { get; init; }
+    public bool IsAtomic { get; init; }
 }

@@ -40,7 +40,7 @@ internal sealed class Census(ShardContext shard, HostedReplicas replicas) : Shar
 
     public override void ViewChanged(ShardView before) => _everFinished.RemoveWhere(hosted => !hosted.Protocol.IsPrimary);
 
-    public override void Review()
+    internal override void Review()
     {
         foreach (var hosted in replicas.All) ContinueIfDue(hosted);
     }

@@ -54,7 +54,7 @@ internal sealed class Hints(ShardContext shard, HostedReplicas replicas, HintRoo
     });
 
     /// <summary>A primary that returns may have lost its disk, so it is offered even what it had.</summary>
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         if (!isReachable)
         {
@@ -66,7 +66,7 @@ internal sealed class Hints(ShardContext shard, HostedReplicas replicas, HintRoo
         foreach (var hosted in replicas.All.Where(hosted => !hosted.Protocol.IsPrimary)) hosted.Protocol.Watermarks.Forget(node);
     }
 
-    public override void Review()
+    internal override void Review()
     {
         room.Bytes = 0;
         foreach (var hosted in replicas.All)

@@ -22,9 +22,9 @@ internal sealed class SyncSources(ShardContext shard, HostedReplicas replicas, I
         _askedAt.Clear();
     }
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable) => _askedAt.Remove(node);
+    internal override void ReachabilityChanged(NodeName node, bool isReachable) => _askedAt.Remove(node);
 
-    public override void Review()
+    internal override void Review()
     {
         var newPrimaries = replicas.All.Where(hosted => hosted.Protocol.Role is { IsPrimary: true, IsNew: true }).ToList();
         if (newPrimaries.Count == 0) return;

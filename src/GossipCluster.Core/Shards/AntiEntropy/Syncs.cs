@@ -62,7 +62,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
     }
 
     /// <summary>A node that is back is compared at once, whatever is known about it.</summary>
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         var isPeer = false;
         foreach (var hosted in replicas.All)
@@ -78,7 +78,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
         if (isPeer) ReportChange();
     }
 
-    public override void Review()
+    internal override void Review()
     {
         foreach (var ((hosted, node), peer) in _peers)
         {

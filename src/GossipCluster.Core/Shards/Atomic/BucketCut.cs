@@ -1,7 +1,6 @@
 using System.Globalization;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
@@ -22,7 +21,7 @@ internal sealed class BucketCut(ShardContext shard, HostedReplica hosted, KeyReq
     private const int EndsMax = 256;
 
     private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(200);
-    private static readonly Operation Nothing = new RunInBucket([], Seed: 0, IsTransaction: false) { OnlyReads = true };
+    private static readonly Operation Nothing = new AtomicBatch(DataType.Map, steps: []);
 
     private readonly Dictionary<string, Progress> _types = shard.View.AtomicTypes
         .Where(type => type.N == hosted.Address.N && BucketRules.In(hosted.Replica.Options).ExportsWaitForCut)

@@ -20,7 +20,7 @@ internal sealed class BallotCensus(ShardContext shard, HostedReplicas replicas, 
         routes.On<ReplicaEffect.Synced>((at, _) => ContinueIfWanted(replicas[at.Replica]));
     }
 
-    public override void Review()
+    internal override void Review()
     {
         foreach (var hosted in replicas.All) ContinueIfWanted(hosted);
     }

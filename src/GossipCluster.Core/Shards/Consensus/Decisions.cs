@@ -1,5 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
@@ -61,7 +62,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         return false;
     }
 
-    public override long OldestRunningId(HostedReplica? hosted) =>
+    internal override long OldestRunningId(HostedReplica? hosted) =>
         hosted is { Protocol.IsPrimary: true } ? parts.Rules.SettlesUpTo(hosted.Replica.Ballots) : long.MaxValue;
 
     /// <summary>A replica has more durable changes, for which votes may have waited.</summary>
@@ -78,7 +79,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
     }
 
     /// <summary>The disk refused everything that was pending, including the own votes.</summary>
-    public override void Lost(HostedReplica hosted)
+    internal override void Lost(HostedReplica hosted)
     {
         foreach (var seat in _seats.GetValueOrDefault(hosted, [])) seat.Proposer.EndTerm(RefusalReason.Busy);
     }
@@ -89,11 +90,11 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
         if (request is { Origin: null, Operation: IHasRequestId { Id: { } id } }) _freeSessions.Push(id.Session);
     }
 
-    public override void Dropped(HostedReplica standIn) => _seats.Remove(standIn);
+    internal override void Dropped(HostedReplica standIn) => _seats.Remove(standIn);
 
     public override void ViewChanged(ShardView before) => Review(_seats.Values.SelectMany(seats => seats));
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable) =>
+    internal override void ReachabilityChanged(NodeName node, bool isReachable) =>
         Review(_seats.Values.SelectMany(seats => seats).Where(seat => seat.Acceptors.Quorum.Nodes.Contains(node)));
 
     public override void Tick()
@@ -128,7 +129,7 @@ internal sealed class Decisions(ConsensusParts parts, HostedReplicas replicas) :
 
     private WriteCommand Prepared(WriteCommand command)
     {
-        var operation = command.Operation.Checked(_shard.Options.Replica.Limits);
+        var operation = (command.Operation as OnBucket)?.Checked(_shard.Options.Replica.Limits) ?? command.Operation;
         if (operation is IHasRequestId { Id: null } unnamed && !operation.IsRead)
         {
             var session = _freeSessions.TryPop(out var free) ? free : _shard.Random();

@@ -76,7 +76,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             changed ??= [.. deltas.Select(delta => delta.Key)];
             if (!changed.Overlaps(command.Result.Awaited!)) continue;
 
-            var runsAgain = command.Write.Operation.Patience.RunsAgain;
+            var runsAgain = command.Write.Operation is ReturningOperation { Patience.RunsAgain: true };
             command.Result = runsAgain ? command.Result with { IsOutdated = true } : command.Result with { Awaited = null };
         }
     }

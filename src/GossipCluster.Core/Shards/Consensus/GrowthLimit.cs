@@ -38,7 +38,7 @@ internal sealed class GrowthLimit(Drafts drafts, Replica replica, bool hasReserv
         var keys = drafts.Deltas.Skip(start.DeltaCount).Select(delta => delta.Key).Where(key => !key.IsHidden).ToHashSet();
         var growths = keys.Select(key => (long)drafts.BytesOf(key) - SizeBefore(key)).ToList();
         var bytesMax = hasReserve && growths.Exists(bytes => bytes < 0) ? MoveBytesMax : RoundingBytes;
-        if (growths.Sum() > bytesMax && (operation.AddsData || operation.HasUnknownEffect)) return false;
+        if (growths.Sum() > bytesMax && (operation.AddsData || operation is ReturningOperation { HasUnknownEffect: true })) return false;
 
         foreach (var key in keys) _sizes[key] = drafts.BytesOf(key);
         return true;

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
@@ -52,7 +53,7 @@ internal sealed class RunningDecision(
 
     private bool OnlyReads => Operation.IsRead;
 
-    private TimeSpan Patience => Operation.Patience.ForChange;
+    private TimeSpan Patience => (Operation as ReturningOperation)?.Patience.ForChange ?? TimeSpan.Zero;
 
     /// <summary>A plain pop takes its element before others have a copy. If it must then fail without them, the element is lost.</summary>
     private bool MayRunPlain => Command.Deciding == Deciding.IfPossible && !NeedsOtherCopies;
@@ -167,7 +168,7 @@ internal sealed class RunningDecision(
 
     protected override void Coordinate()
     {
-        if (Operation.SeesOwnRegion)
+        if (Operation is Procedure)
         {
             if (regionWaits.AreChangesCrossing(Hosted, Prerequisite.Clock, StartedAt, EndsAt))
             {
@@ -192,7 +193,7 @@ internal sealed class RunningDecision(
             return;
         }
 
-        _awaitsRegion = Operation.SeesOwnRegion && TryAwaitRegion(result: null);
+        _awaitsRegion = Operation is Procedure && TryAwaitRegion(result: null);
         if (!_awaitsRegion) Route();
     }
 

@@ -36,15 +36,17 @@ public sealed class Candidates
     /// <summary>n_val: the intended number of replicas, even if the ring has fewer nodes.</summary>
     public int N { get; }
 
-    internal ulong All { get; }
+    /// <summary>The set of all nodes.</summary>
+    public ulong All { get; }
 
-    internal ulong Primaries { get; }
+    /// <summary>The set of the primaries.</summary>
+    public ulong Primaries { get; }
 
     /// <summary>The coordinator's own bit; 0 if it is not in the ring.</summary>
     internal ulong Self { get; }
 
     /// <summary>Nodes that the failure detector considers unreachable. Never contains the coordinator itself.</summary>
-    internal ulong Down { get; }
+    public ulong Down { get; }
 
     /// <summary>The primary that this primary asks first (<see cref="NextByName"/>); 0 if this node is no primary.</summary>
     internal ulong FirstPeer => (Self & Primaries) == 0 ? 0 : NextByName(Primaries & ~Self, after: First(Self));
@@ -85,7 +87,7 @@ public sealed class Candidates
     }
 
     /// <summary>The first node of a set, which must not be empty.</summary>
-    internal NodeName First(ulong set) => _nodes[BitOperations.TrailingZeroCount(set)];
+    public NodeName First(ulong set) => _nodes[BitOperations.TrailingZeroCount(set)];
 
     internal ImmutableArray<NodeName> NodesOf(ulong set)
     {
@@ -113,9 +115,10 @@ public sealed class Candidates
     }
 
     /// <summary>The set that contains only the first node of a set.</summary>
-    internal static ulong FirstOf(ulong set) => set & (~set + 1);
+    public static ulong FirstOf(ulong set) => set & (~set + 1);
 
-    internal static int Count(ulong set) => BitOperations.PopCount(set);
+    /// <summary>How many nodes a set has.</summary>
+    public static int Count(ulong set) => BitOperations.PopCount(set);
 
     private static ImmutableArray<NodeName> Shorten(
         NodeName self, ImmutableArray<NodeName> preference, int n, IReadOnlySet<NodeName> unreachable)

@@ -3,6 +3,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Wire;
 using static GossipCluster.Core.Shards.Coordination.CoordinationMessage;
@@ -83,9 +84,9 @@ public static class CoordinationWire
     private static readonly Form<(bool ReturnsState, bool Decides)> ForwardFlags = Number(0, 3, "the flags of a forwarded write").As(
         bits => (ReturnsState: (bits & 1) != 0, Decides: (bits & 2) != 0), flags => (flags.ReturnsState ? 1 : 0) | (flags.Decides ? 2 : 0));
 
-    // The first field of each message is the caller's number for the call.
-    private static readonly Form<CallMessage> Message = Versioned("a coordinator's message", 1, Union<CallMessage>(
-        "a coordinator's message",
+    /// <summary>The messages of the kernel. The first field of each is the caller's number for the call. Modules use 41 to 45.</summary>
+    internal static readonly (byte Number, ICase<CallMessage> Form)[] Messages =
+    [
         (1, Fields(
             Varint, Key.Form, Type, Operation, Quorum, Milliseconds(1, int.MaxValue), Microseconds, Clock, ForwardFlags, IdAndTime,
             (call, key, type, operation, quorum, timeout, beginBy, observed, flags, more) =>
@@ -148,17 +149,19 @@ public static class CoordinationWire
         (38, Fields(Varint, Interval, (call, left) => new Extended(call, left), m => (m.Call, m.Left))),
         (39, Replies),
         (40, Fields(Varint, Long, (call, bytes) => new RoomRefusal(call, bytes), m => (m.Call, m.Bytes))),
-        (41, IndexRequest.Form),
-        (42, IndexReply.Form),
-        (43, SurveyRequest.Form),
-        (44, SearchRequest.Form),
-        (45, SearchReply.Form),
         (50, HoldRequest.Form),
         (51, HoldReply.Form),
-        (52, HoldEnd.Form)));
+        (52, HoldEnd.Form),
+    ];
+
+    private static Form<CallMessage> Message => Catalog.MessageForm;
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, CallMessage message) => Message.Write(writer, message);
+
+    /// <summary>The form for these messages.</summary>
+    internal static Form<CallMessage> FormOf((byte Number, ICase<CallMessage> Form)[] messages) =>
+        Versioned("a coordinator's message", 1, Union("a coordinator's message", messages));
 
     /// <summary>Takes the first bytes of a message. Returns its call if it is an answer with a value, and otherwise null.</summary>
     public static ulong? CallOfValueIn(ReadOnlySpan<byte> start)

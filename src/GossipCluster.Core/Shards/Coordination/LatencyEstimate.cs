@@ -73,7 +73,7 @@ public sealed class LatencyEstimate
     }
 
     /// <summary>The delay after several nodes were late. Ten doublings of 50 ms are almost a minute, longer than any request.</summary>
-    internal static TimeSpan Doubled(TimeSpan delay, int times) => delay * (1 << Math.Min(times, 10));
+    public static TimeSpan Doubled(TimeSpan delay, int times) => delay * (1 << Math.Min(times, 10));
 
     /// <summary>Adds the response time of one answer, also of a late one. O(1), except when counts are halved.</summary>
     /// <param name="latency">From request to answer. Negative values count as zero.</param>

@@ -11,7 +11,7 @@ namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>One replica of a shard: its address, its protocol, and the nodes that can serve its requests.</summary>
 /// <remarks>What a part records about a replica stays in that part.</remarks>
-internal sealed class HostedReplica : IReplicaHost, IRoundReplica
+public sealed class HostedReplica : IReplicaHost, IRoundReplica
 {
     // A decision waits for three writes in a row, and has half of a client's 5 s to begin.
     private static readonly TimeSpan SlowWriteTime = TimeSpan.FromMilliseconds(750);
@@ -31,7 +31,7 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     private TimeSpan _writingSince;
     private TimeSpan _pullsUntil;
 
-    public HostedReplica(
+    internal HostedReplica(
         ShardContext shard, ReplicaAddress address, Replica replica, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries)
     {
         _shard = shard;
@@ -42,41 +42,43 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
         Protocol = shard.Rules.ProtocolFor(shard.Self, replica, this, shard.Random, shard.Options.Replication);
     }
 
+    /// <summary>Its partition and its n_val.</summary>
     public ReplicaAddress Address { get; }
 
-    public ReplicaProtocol Protocol { get; }
+    internal ReplicaProtocol Protocol { get; }
 
+    /// <summary>Its data.</summary>
     public Replica Replica => Protocol.Replica;
 
     /// <summary>The ring for which the disk records the replica as synced.</summary>
-    public SyncedRing SyncedOnDisk { get; set; } = SyncedRing.None;
+    internal SyncedRing SyncedOnDisk { get; set; } = SyncedRing.None;
 
     /// <summary>
     /// True if this node was a primary and still holds the data from that time. The data is handed off as a whole and does not count as
     /// hints.
     /// </summary>
-    public bool WasPrimary => !Protocol.IsPrimary && SyncedOnDisk != SyncedRing.None;
+    internal bool WasPrimary => !Protocol.IsPrimary && SyncedOnDisk != SyncedRing.None;
 
     /// <summary>True if the replica holds data, durable or still being written.</summary>
-    public bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending || Protocol.Commit.IsPaused;
+    internal bool HoldsData => !Replica.Clock.IsEmpty || Replica.HasPending || Protocol.Commit.IsPaused;
 
     /// <summary>True if the replica is no primary and holds nothing, as after a handoff.</summary>
     public bool IsVacant => !Protocol.IsPrimary && !HoldsData && Replica is { KeyCount: 0, Ballots.All.Count: 0 };
 
     /// <summary>True if the replica keeps writes for unreachable primaries, or data from when it was a primary.</summary>
-    public bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;
+    internal bool HoldsForOthers => !Protocol.IsPrimary && !Replica.Clock.IsEmpty;
 
     /// <summary>True if the shard's last write, or the running write of this replica, is too slow for a node that leads.</summary>
-    public bool HasSlowDisk => _shard.Now < _shard.DiskSlowUntil || (Protocol.Commit.IsWriting && IsWriteSlow);
+    internal bool HasSlowDisk => _shard.Now < _shard.DiskSlowUntil || (Protocol.Commit.IsWriting && IsWriteSlow);
 
     /// <summary>How long the running write of this replica has taken so far; zero if there is none.</summary>
-    public TimeSpan WriteTime => Protocol.Commit.IsWriting ? _shard.Now - _writingSince : TimeSpan.Zero;
+    internal TimeSpan WriteTime => Protocol.Commit.IsWriting ? _shard.Now - _writingSince : TimeSpan.Zero;
 
     /// <summary>False after <see cref="StopDeciding"/>.</summary>
-    public bool MayDecide => Replica.Ballots.BrokenInvariant is null;
+    internal bool MayDecide => Replica.Ballots.BrokenInvariant is null;
 
     /// <summary>True shortly after <see cref="Pull"/>, while a client may wait for changes of other nodes.</summary>
-    public bool IsPulling => _shard.Now < _pullsUntil;
+    internal bool IsPulling => _shard.Now < _pullsUntil;
 
     /// <summary>A hash of the durable clock, by which a peer sees that it has the same.</summary>
     public ulong ClockHash
@@ -90,7 +92,7 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     }
 
     /// <summary>The other primaries of the own region, in the order in which a barrier asks them.</summary>
-    public BarrierPeers BarrierPeers => _barrierPeers ??= BarrierPeers.Of(_shard.Self, Candidates);
+    internal BarrierPeers BarrierPeers => _barrierPeers ??= BarrierPeers.Of(_shard.Self, Candidates);
 
     /// <summary>The nodes that can take part in a request. A member is unreachable until this node has a message from it.</summary>
     public Candidates Candidates => Regions[0];
@@ -112,6 +114,7 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
 
     private PreferenceList PreferenceList => _shard.View.Ring.PreferenceList(Address.Partition);
 
+    /// <summary>True if the replica has all these changes.</summary>
     public bool HasAll(DotSet clock) => Replica.HasAll(clock);
 
     /// <inheritdoc cref="IRepairRate.Pull"/>
@@ -122,17 +125,17 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     }
 
     /// <summary>Sends one of the questions that all members get: see <see cref="Inquiries.Send"/>.</summary>
-    public void AskMember(NodeName member, object question) => _inquiries.Send(member, Address, question);
+    internal void AskMember(NodeName member, object question) => _inquiries.Send(member, Address, question);
 
     /// <summary>The batch that was being written is on disk.</summary>
-    public void Durable(Batch batch)
+    internal void Durable(Batch batch)
     {
         _shard.DiskSlowUntil = IsWriteSlow ? _shard.Now + SlowFor : TimeSpan.Zero;
         Protocol.Durable(batch);
     }
 
     /// <summary>The replica takes part in no further decision, because its votes could be wrong.</summary>
-    public void StopDeciding(BrokenInvariantException cause)
+    internal void StopDeciding(BrokenInvariantException cause)
     {
         if (!MayDecide) return;
         Replica.Ballots.BrokenInvariant = cause.Message;
@@ -140,7 +143,7 @@ internal sealed class HostedReplica : IReplicaHost, IRoundReplica
     }
 
     /// <summary>The ring or the reachable nodes have changed.</summary>
-    public void ForgetCandidates()
+    internal void ForgetCandidates()
     {
         _regions = null;
         _barrierPeers = null;

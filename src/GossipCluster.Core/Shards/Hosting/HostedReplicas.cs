@@ -6,7 +6,7 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>The replicas of a shard: creates them, and passes the ring, the replica id and the results of the disk to them.</summary>
-internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries) : ShardPart
+public sealed class HostedReplicas : ShardPart
 {
     private readonly Dictionary<ReplicaAddress, HostedReplica> _all = [];
 
@@ -14,14 +14,27 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     private readonly Dictionary<ReplicaAddress, HostedReplica> _standIns = [];
     private NodeName[] _otherMembers = [];
     private HostedReplica? _lastDurable;
+    private readonly ShardContext _shard;
+    private readonly HintRoom _hintRoom;
+    private readonly IRepairRate _rate;
+    private readonly Inquiries _inquiries;
 
+    internal HostedReplicas(ShardContext shard, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries)
+    {
+        _shard = shard;
+        _hintRoom = hintRoom;
+        _rate = rate;
+        _inquiries = inquiries;
+    }
+
+    /// <summary>The replicas that exist.</summary>
     public Dictionary<ReplicaAddress, HostedReplica>.ValueCollection All => _all.Values;
 
     /// <summary>The approximate memory that items and logs take, in bytes. O(replicas).</summary>
-    public long HeldBytes => _all.Values.Sum(hosted => hosted.Replica.HeldBytes);
+    internal long HeldBytes => _all.Values.Sum(hosted => hosted.Replica.HeldBytes);
 
     /// <summary>The sums of <see cref="Replica.KeyBytes"/> and <see cref="Replica.QueuedBytes"/>.</summary>
-    public (long Keys, long Queued) Memory
+    internal (long Keys, long Queued) Memory
     {
         get
         {
@@ -37,14 +50,15 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     }
 
     /// <inheritdoc cref="Replica.UnpackedBytes"/>
-    public long UnpackedBytes => _all.Values.Sum(hosted => hosted.Replica.UnpackedBytes);
+    internal long UnpackedBytes => _all.Values.Sum(hosted => hosted.Replica.UnpackedBytes);
 
-    public void Add(ReplicaAddress address, Replica replica) => _all[address] = Create(address, replica);
+    internal void Add(ReplicaAddress address, Replica replica) => _all[address] = Create(address, replica);
 
+    /// <summary>Null if the shard has no such replica.</summary>
     public HostedReplica? Find(ReplicaAddress address) => _all.GetValueOrDefault(address);
 
     /// <summary>Returns the replica, and creates it if necessary.</summary>
-    public HostedReplica this[ReplicaAddress address]
+    internal HostedReplica this[ReplicaAddress address]
     {
         get
         {
@@ -52,7 +66,7 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
 
             if (!_standIns.Remove(address, out hosted)) hosted = CreateEmpty(address);
             _all.Add(address, hosted);
-            if (shard.Identity is { } identity) hosted.Protocol.Ids.Assume(identity);
+            if (_shard.Identity is { } identity) hosted.Protocol.Ids.Assume(identity);
             return hosted;
         }
     }
@@ -61,7 +75,7 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     public HostedReplica ForRequest(ReplicaAddress address)
     {
         if (_all.TryGetValue(address, out var hosted) || _standIns.TryGetValue(address, out hosted)) return hosted;
-        if (shard.View.HasRing && shard.IsPrimary(address, shard.Self)) return this[address];
+        if (_shard.View.HasRing && _shard.IsPrimary(address, _shard.Self)) return this[address];
 
         hosted = CreateEmpty(address);
         _standIns.Add(address, hosted);
@@ -69,27 +83,29 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     }
 
     /// <summary>Makes a stand-in the replica of its partition, because this node is about to run a request on it.</summary>
-    public void Keep(HostedReplica hosted)
+    internal void Keep(HostedReplica hosted)
     {
         if (hosted.Protocol.IsPrimary) return;
         var kept = this[hosted.Address];
         if (kept != hosted) throw new UnreachableException("A stand-in in use was dropped.");
     }
 
-    public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, _) => SyncedFacts.Note(shard, this[at.Replica]));
+    /// <inheritdoc/>
+    public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.Synced>((at, _) => SyncedFacts.Note(_shard, this[at.Replica]));
 
-    public override void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
+    internal override void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
     {
         var synced = SyncedFacts.Read(facts);
         foreach (var hosted in _all.Values) hosted.SyncedOnDisk = synced.GetValueOrDefault(hosted.Address, SyncedRing.None);
     }
 
+    /// <inheritdoc/>
     public override void ViewChanged(ShardView before)
     {
-        _otherMembers = [.. shard.View.Ring.Members.Select(member => member.Name).Where(name => name != shard.Self)];
-        var priorities = shard.View.Priorities;
+        _otherMembers = [.. _shard.View.Ring.Members.Select(member => member.Name).Where(name => name != _shard.Self)];
+        var priorities = _shard.View.Priorities;
         var hasOtherPriorities = before.Priorities.Count != priorities.Count || !before.Priorities.All(priorities.Contains);
-        if (before.Ring.Version != shard.View.Ring.Version) DropUnusedStandIns();
+        if (before.Ring.Version != _shard.View.Ring.Version) DropUnusedStandIns();
         foreach (var hosted in _all.Values.Concat(_standIns.Values))
         {
             ShowRing(hosted);
@@ -101,35 +117,36 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
         OpenPrimaries();
     }
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         foreach (var hosted in _all.Values.Concat(_standIns.Values)) hosted.ForgetCandidates();
     }
 
+    /// <inheritdoc/>
     public override void Durable(HostedReplica hosted, Batch batch)
     {
         // Otherwise each replica would keep its last batch. With large values, that is as much as the memory that is kept free.
         if (_lastDurable != hosted) _lastDurable?.Replica.Pending.ReleaseCommitted();
         _lastDurable = hosted;
         hosted.Durable(batch);
-        SyncedFacts.Forget(shard, hosted);
+        SyncedFacts.Forget(_shard, hosted);
     }
 
-    public override void Lost(HostedReplica hosted) => hosted.Protocol.Lost();
+    internal override void Lost(HostedReplica hosted) => hosted.Protocol.Lost();
 
-    public override void Review()
+    internal override void Review()
     {
         foreach (var hosted in _all.Values)
         {
-            SyncedFacts.Note(shard, hosted);
-            SyncedFacts.Forget(shard, hosted);
+            SyncedFacts.Note(_shard, hosted);
+            SyncedFacts.Forget(_shard, hosted);
         }
     }
 
     /// <summary>From now on the replicas name their changes with this id.</summary>
-    public void Assume(ReplicaId identity)
+    internal void Assume(ReplicaId identity)
     {
-        shard.Identity = identity;
+        _shard.Identity = identity;
         foreach (var hosted in _all.Values) hosted.Protocol.Ids.Assume(identity);
     }
 
@@ -139,28 +156,28 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     /// </summary>
     private void OpenPrimaries()
     {
-        if (!shard.View.IsRingKnown) return;
-        foreach (var n in shard.View.NVals)
+        if (!_shard.View.IsRingKnown) return;
+        foreach (var n in _shard.View.NVals)
         {
-            for (var partition = shard.Index; partition < shard.View.Ring.PartitionCount; partition += shard.Count)
+            for (var partition = _shard.Index; partition < _shard.View.Ring.PartitionCount; partition += _shard.Count)
             {
                 var address = new ReplicaAddress(n, partition);
-                if (shard.IsPrimary(address, shard.Self)) _ = this[address];
+                if (_shard.IsPrimary(address, _shard.Self)) _ = this[address];
             }
         }
     }
 
     private HostedReplica Create(ReplicaAddress address, Replica replica)
     {
-        replica.Log.Prioritize(shard.View.Priorities);
-        var timed = replica.WithTime(() => shard.WallClock.ToUnixTimeMilliseconds());
-        return new HostedReplica(shard, address, timed, hintRoom, rate, inquiries);
+        replica.Log.Prioritize(_shard.View.Priorities);
+        var timed = replica.WithTime(() => _shard.WallClock.ToUnixTimeMilliseconds());
+        return new HostedReplica(_shard, address, timed, _hintRoom, _rate, _inquiries);
     }
 
     private HostedReplica CreateEmpty(ReplicaAddress address)
     {
         // The id is a placeholder: the first record on disk is the id that the node assumes.
-        var hosted = Create(address, new Replica(new ReplicaId(shard.Self, 1), shard.Options.Replica));
+        var hosted = Create(address, new Replica(new ReplicaId(_shard.Self, 1), _shard.Options.Replica));
         ShowRing(hosted);
         return hosted;
     }
@@ -169,23 +186,23 @@ internal sealed class HostedReplicas(ShardContext shard, HintRoom hintRoom, IRep
     private void DropUnusedStandIns()
     {
         if (_standIns.Count == 0) return;
-        var used = shard.Parts.SelectMany(part => part.InUse).ToHashSet();
+        var used = _shard.Parts.SelectMany(part => part.InUse).ToHashSet();
         foreach (var hosted in _standIns.Values.Where(hosted => !used.Contains(hosted)).ToArray())
         {
             _standIns.Remove(hosted.Address);
-            foreach (var part in shard.Parts) part.Dropped(hosted);
+            foreach (var part in _shard.Parts) part.Dropped(hosted);
         }
     }
 
     private void ShowRing(HostedReplica hosted)
     {
-        var ring = shard.View.Ring;
-        if (!shard.View.HasRing || hosted.Address.Partition >= ring.PartitionCount) return;
+        var ring = _shard.View.Ring;
+        if (!_shard.View.HasRing || hosted.Address.Partition >= ring.PartitionCount) return;
         var list = ring.PreferenceList(hosted.Address.Partition);
         NodeName[] primaries = [.. list.Primaries(hosted.Address.N)];
-        hosted.Protocol.ChangeRing(ring.Version, primaries, _otherMembers, list.RegionsFor(shard.Self).First());
-        hosted.Protocol.Role.WasAlone |= shard.IsProvisional;
+        hosted.Protocol.ChangeRing(ring.Version, primaries, _otherMembers, list.RegionsFor(_shard.Self).First());
+        hosted.Protocol.Role.WasAlone |= _shard.IsProvisional;
         hosted.Protocol.Role.Resume(hosted.SyncedOnDisk.Version, hosted.SyncedOnDisk.IsUpToDate, hosted.SyncedOnDisk.IsRingConfirmed);
-        SyncedFacts.Note(shard, hosted);
+        SyncedFacts.Note(_shard, hosted);
     }
 }

@@ -44,8 +44,9 @@ internal interface IShardEffects
 }
 
 /// <summary>Takes the reply to one request of this node. It must not call the shard back.</summary>
-internal interface IReply<in T>
+public interface IReply<in T>
 {
+    /// <summary>Passes the reply to whoever waits for it.</summary>
     void Send(T reply);
 }
 

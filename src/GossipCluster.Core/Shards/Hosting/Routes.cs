@@ -4,20 +4,20 @@ using GossipCluster.Core.Causality;
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>Where a message or an effect comes from, and which replica it concerns.</summary>
-internal readonly record struct Arrival(NodeName From, ReplicaAddress Replica)
+public readonly record struct Arrival(NodeName From, ReplicaAddress Replica)
 {
     /// <summary>The size of a message of a replica or of its auditor.</summary>
-    public int Bytes { get; init; }
+    internal int Bytes { get; init; }
 
     /// <summary>The most that the sender's monotonic clock can be ahead of this node's. May be negative.</summary>
-    public TimeSpan ClockAhead { get; init; }
+    internal TimeSpan ClockAhead { get; init; }
 
     /// <summary>Traces a forwarded write; null if it is not traced.</summary>
-    public IWriteTrace? Trace { get; init; }
+    internal IWriteTrace? Trace { get; init; }
 }
 
 /// <summary>Passes each message and effect to the parts that handle its type. A part ignores answers to the calls of others.</summary>
-internal sealed class Routes
+public sealed class Routes
 {
     private readonly List<(Type Type, Action<Arrival, object> Handle)> _routes = [];
     private readonly Dictionary<Type, Action<Arrival, object>[]> _handlers = [];
@@ -25,9 +25,9 @@ internal sealed class Routes
     /// <summary>Adds a handler for a type and its subtypes. Handlers run in the order in which they were added.</summary>
     public void On<T>(Action<Arrival, T> handle) => _routes.Add((typeof(T), (arrival, input) => handle(arrival, (T)input)));
 
-    public bool Handles(Type type) => HandlersOf(type).Length > 0;
+    internal bool Handles(Type type) => HandlersOf(type).Length > 0;
 
-    public void Deliver(in Arrival arrival, object input)
+    internal void Deliver(in Arrival arrival, object input)
     {
         var handlers = HandlersOf(input.GetType());
         if (handlers.Length == 0) throw new UnreachableException($"No part of the shard handles {input.GetType().Name}.");

@@ -8,13 +8,10 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>What all parts of a shard share: its identity, its view of the cluster, the time, and the queue of effects.</summary>
-/// <remarks>The wall clocks of nodes may differ. <paramref name="random"/> returns random 64-bit numbers.</remarks>
-internal sealed class ShardContext(
-    NodeName self, int index, int count, ShardOptions options, IShardEffects effects, Func<DateTimeOffset> wallClock, Func<ulong> random)
-    : IRoundHost
+public sealed class ShardContext : IRoundHost
 {
     /// <summary>While clients are busy, audits and invariant checks run one step in this many ticks.</summary>
-    public const int LoadedTicksPerStep = 8;
+    internal const int LoadedTicksPerStep = 8;
 
     // With more requests than this, clients count as busy.
     private const int SlackRequestsMax = 64;
@@ -27,28 +24,48 @@ internal sealed class ShardContext(
 
     // Random, so that a late answer to an earlier incarnation of the node does not match a request of this one. The shift leaves room to
     // count up.
-    private ulong _numbers = random() >> 2;
+    private ulong _numbers;
     private readonly Dictionary<NodeName, TimeSpan> _reachedAt = [];
     private readonly List<IHasRequests> _withRequests = [];
     private long _refusedUpTo;
+    private readonly Func<DateTimeOffset> _wallClock;
 
-    public NodeName Self { get; } = self;
+    /// <summary>The wall clocks of nodes may differ. <paramref name="random"/> returns random 64-bit numbers.</summary>
+    internal ShardContext(
+        NodeName self, int index, int count, ShardOptions options, IShardEffects effects, Func<DateTimeOffset> wallClock,
+        Func<ulong> random)
+    {
+        _wallClock = wallClock;
+        _numbers = random() >> 2;
+        Self = self;
+        Index = index;
+        Count = count;
+        Options = options;
+        Effects = effects;
+        Events = options.Replica.Features.Find<IKeyEventSink>();
+        Random = random;
+        View = new UnknownCluster(self);
+    }
+
+    /// <summary>This node.</summary>
+    public NodeName Self { get; }
 
     /// <summary>This shard hosts the partitions whose number modulo <see cref="Count"/> equals this.</summary>
-    public int Index { get; } = index;
+    internal int Index { get; }
 
     /// <summary>How many shards the node has.</summary>
-    public int Count { get; } = count;
+    public int Count { get; }
 
-    public ShardOptions Options { get; } = options;
+    /// <summary>The settings of the shard.</summary>
+    public ShardOptions Options { get; }
 
-    public IShardEffects Effects { get; } = effects;
+    internal IShardEffects Effects { get; }
 
     /// <summary>Null if this node reports no events of keys.</summary>
-    public IKeyEventSink? Events { get; } = options.Replica.Features.Find<IKeyEventSink>();
+    internal IKeyEventSink? Events { get; }
 
     /// <summary>All parts of the shard, in their order.</summary>
-    public List<ShardPart> Parts { get; } = [];
+    internal List<ShardPart> Parts { get; } = [];
 
     /// <summary>How many requests of clients wait for this shard.</summary>
     public int RequestCount
@@ -62,28 +79,28 @@ internal sealed class ShardContext(
     }
 
     /// <summary>True while clients are so busy that work in the background must slow down.</summary>
-    public bool IsLoaded => RequestCount > SlackRequestsMax;
+    internal bool IsLoaded => RequestCount > SlackRequestsMax;
 
     /// <summary>Effects that wait until the current step has ended.</summary>
-    public Queue<(ReplicaAddress Replica, ShardEffect Effect)> Queue { get; } = new();
+    internal Queue<(ReplicaAddress Replica, ShardEffect Effect)> Queue { get; } = new();
 
     /// <summary>Parts that wait for the end of the turn.</summary>
-    public Queue<ITurnEnd> AtEndOfTurn { get; } = new();
+    internal Queue<ITurnEnd> AtEndOfTurn { get; } = new();
 
-    public Func<ulong> Random { get; } = random;
+    internal Func<ulong> Random { get; }
 
     /// <summary>For register timestamps, expired ids, daily windows and reports only.</summary>
-    public DateTimeOffset WallClock => wallClock();
+    public DateTimeOffset WallClock => _wallClock();
 
     /// <summary>Writes with ids from before then are refused. In milliseconds since 1970 UTC.</summary>
     /// <remarks>
     /// Nodes rely on it, so it never decreases, whatever happens to the clock or to the time for retries. But a node that has met no peer
     /// has told nobody, and its clock may still be corrected.
     /// </remarks>
-    public long RefusedUpTo => RefusedUpToAt(WallClock);
+    internal long RefusedUpTo => RefusedUpToAt(WallClock);
 
     /// <summary>The rules of coordination. Only the simulator replaces them.</summary>
-    public ShardRules Rules { get; init; } = ShardRules.Default;
+    internal ShardRules Rules { get; init; } = ShardRules.Default;
 
     /// <summary>The monotonic time of the current input.</summary>
     public TimeSpan Now
@@ -92,44 +109,51 @@ internal sealed class ShardContext(
         set => Clock.AdvanceTo(value);
     }
 
-    public InputClock Clock { get; } = new();
+    internal InputClock Clock { get; } = new();
 
-    public ShardView View { get; set; } = new UnknownCluster(self);
+    /// <summary>What this node knows about the cluster.</summary>
+    public ShardView View { get; internal set; }
 
     /// <summary>The id with which the replicas name their changes; null until the node has taken its name.</summary>
-    public ReplicaId? Identity { get; set; }
+    internal ReplicaId? Identity { get; set; }
 
-    public bool HasIdentity => Identity is not null;
+    internal bool HasIdentity => Identity is not null;
 
     /// <inheritdoc cref="ShardView.IsProvisional"/>
-    public bool IsProvisional => Rules.IsProvisional(View);
+    internal bool IsProvisional => Rules.IsProvisional(View);
 
     /// <summary>Nodes that this node's links can reach.</summary>
-    public HashSet<NodeName> Reachable { get; } = [];
+    internal HashSet<NodeName> Reachable { get; } = [];
 
     /// <summary>False while this node's disk accepts no writes. <see cref="DiskTrouble"/> then explains the reason to people.</summary>
-    public bool DiskTakesWrites { get; set; } = true;
+    internal bool DiskTakesWrites { get; set; } = true;
 
-    public string DiskTrouble { get; set; } = string.Empty;
+    internal string DiskTrouble { get; set; } = string.Empty;
 
-    public MemoryUse Memory { get; set; } = MemoryUse.Unlimited;
+    /// <summary>The last report of the heap.</summary>
+    public MemoryUse Memory { get; internal set; } = MemoryUse.Unlimited;
 
     /// <summary>True if memory or disk cannot take the changes that this node lacks.</summary>
-    public bool IsFull => Memory.IsFull || !DiskTakesWrites;
+    internal bool IsFull => Memory.IsFull || !DiskTakesWrites;
 
     /// <summary>Until then the disk counts as slow, because of the last batch of any replica.</summary>
-    public TimeSpan DiskSlowUntil { get; set; }
+    internal TimeSpan DiskSlowUntil { get; set; }
 
+    /// <summary>Adds a part after all earlier ones.</summary>
     public void Add(ShardPart part)
     {
         Parts.Add(part);
         if (part is IHasRequests requests) _withRequests.Add(requests);
     }
 
+    /// <inheritdoc cref="ShardRules.IsBehind"/>
+    public bool IsBehind(HostedReplica hosted, long requestRingVersion) => Rules.IsBehind(hosted.Protocol, requestRingVersion);
+
+    /// <summary>True for this node, and for a peer that its links reach.</summary>
     public bool Reaches(NodeName node) => node == Self || Reachable.Contains(node);
 
     /// <summary>Adds to the context of a write what holds for all writes at this moment.</summary>
-    public WriteContext Complete(in WriteContext context)
+    internal WriteContext Complete(in WriteContext context)
     {
         var now = WallClock;
         return context with
@@ -140,7 +164,7 @@ internal sealed class ShardContext(
         };
     }
 
-    public void Enqueue(ReplicaAddress replica, ShardEffect effect) => Queue.Enqueue((replica, effect));
+    internal void Enqueue(ReplicaAddress replica, ShardEffect effect) => Queue.Enqueue((replica, effect));
 
     /// <summary>Sends a message to another node, or to this one.</summary>
     public void Send(NodeName to, ReplicaAddress replica, CallMessage message)
@@ -150,14 +174,14 @@ internal sealed class ShardContext(
     }
 
     /// <summary>Sends a <see cref="PeerMessage"/> or a <see cref="CallMessage"/> to another node.</summary>
-    public void SendAny(NodeName to, ReplicaAddress replica, object message)
+    internal void SendAny(NodeName to, ReplicaAddress replica, object message)
     {
         if (message is PeerMessage ofPeer) Effects.Send(to, replica, ofPeer);
         else Effects.Send(to, replica, (CallMessage)message);
     }
 
     /// <summary>Returns the nodes that were removed from the ring, and from which data may still arrive.</summary>
-    public IEnumerable<NodeName> FindDeparted()
+    internal IEnumerable<NodeName> FindDeparted()
     {
         foreach (var node in View.Departed)
         {
@@ -166,10 +190,10 @@ internal sealed class ShardContext(
     }
 
     /// <summary>True if a node has not been reachable for an hour.</summary>
-    public bool IsLongAway(NodeName node) => AwayFor(node) >= AbsentPatience;
+    internal bool IsLongAway(NodeName node) => AwayFor(node) >= AbsentPatience;
 
     /// <summary>How long a node has not been reachable, as far as this was asked before.</summary>
-    public TimeSpan AwayFor(NodeName node)
+    internal TimeSpan AwayFor(NodeName node)
     {
         if (Reachable.Contains(node)) _reachedAt[node] = Now;
         else _reachedAt.TryAdd(node, Now);
@@ -179,9 +203,10 @@ internal sealed class ShardContext(
     /// <summary>Returns a number for a request or a call. It is unique across all incarnations of the node.</summary>
     public ulong NextNumber() => ++_numbers;
 
+    /// <summary>True if the partition belongs to this shard.</summary>
     public bool Owns(ReplicaAddress replica) => replica.Partition % Count == Index;
 
-    public bool IsPrimary(ReplicaAddress replica, NodeName node) => View.Ring.IsPrimary(node, replica.Partition, replica.N);
+    internal bool IsPrimary(ReplicaAddress replica, NodeName node) => View.Ring.IsPrimary(node, replica.Partition, replica.N);
 
     private long RefusedUpToAt(DateTimeOffset now)
     {

@@ -5,14 +5,15 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>A part for which requests of clients wait. They count against the shard's limit.</summary>
-internal interface IHasRequests
+public interface IHasRequests
 {
+    /// <summary>How many requests wait.</summary>
     int RequestCount { get; }
 }
 
 /// <summary>One feature of a shard, with its own state. The shard passes each event to all parts, in the order of their creation.</summary>
 /// <remarks>A part calls only parts that were created before it. It reaches later ones through effects: see <see cref="Routes"/>.</remarks>
-internal abstract class ShardPart
+public abstract class ShardPart
 {
     /// <summary>True while the part needs <see cref="Tick"/>.</summary>
     public virtual bool IsBusy => false;
@@ -26,7 +27,7 @@ internal abstract class ShardPart
     }
 
     /// <summary>The facts that were on disk at the start.</summary>
-    public virtual void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
+    internal virtual void Adopt(IEnumerable<KeyValuePair<string, ReadOnlyMemory<byte>>> facts)
     {
     }
 
@@ -36,7 +37,7 @@ internal abstract class ShardPart
     }
 
     /// <summary><see cref="ShardContext.Reachable"/> has changed.</summary>
-    public virtual void ReachabilityChanged(NodeName node, bool isReachable)
+    internal virtual void ReachabilityChanged(NodeName node, bool isReachable)
     {
     }
 
@@ -46,12 +47,12 @@ internal abstract class ShardPart
     }
 
     /// <summary>None of a replica's pending changes are on disk, for certain.</summary>
-    public virtual void Lost(HostedReplica hosted)
+    internal virtual void Lost(HostedReplica hosted)
     {
     }
 
     /// <summary>A stand-in is no longer used.</summary>
-    public virtual void Dropped(HostedReplica standIn)
+    internal virtual void Dropped(HostedReplica standIn)
     {
     }
 
@@ -66,11 +67,14 @@ internal abstract class ShardPart
     }
 
     /// <summary>Called with each check, and at once when the ring changes or a node returns. A ring is known.</summary>
-    public virtual void Review()
+    internal virtual void Review()
     {
     }
 
+    /// <summary>Adds the part's own figures to the sums for metrics.</summary>
+    public virtual ShardCounts AddTo(ShardCounts counts) => counts;
+
     /// <inheritdoc cref="IReplicaHost.OldestRunningId"/>
     /// <param name="hosted">Null for a partition of which the shard has no replica.</param>
-    public virtual long OldestRunningId(HostedReplica? hosted) => long.MaxValue;
+    internal virtual long OldestRunningId(HostedReplica? hosted) => long.MaxValue;
 }

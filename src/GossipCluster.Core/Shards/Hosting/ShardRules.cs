@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -18,9 +17,6 @@ internal class ShardRules
 
     /// <inheritdoc cref="WriteContext.StageOldShare"/>
     public virtual Action<OperationStager, double>? StageOldShare => null;
-
-    /// <inheritdoc cref="IndexRules"/>
-    public virtual IndexRules Indexes => IndexRules.Default;
 
     /// <summary>A replica reports expiries only when it has the changes of the other primaries, which may have renewed the keys.</summary>
     public virtual bool MayReportExpiries(bool isCaughtUp) => isCaughtUp;

@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
@@ -78,7 +78,7 @@ public abstract record ShardView(NodeName Self, Ring Ring)
 
         foreach (var index in Indexes)
         {
-            if (IndexList.IsUnique(index.Name) && index.Type == key.Type) return true;
+            if (IndexDefinition.IsUnique(index.Name) && index.Type == key.Type) return true;
         }
 
         return false;

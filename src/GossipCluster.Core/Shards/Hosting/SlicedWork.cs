@@ -16,7 +16,7 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// <item>A rewrite swaps its keys in when its record is durable.</item>
 /// </list>
 /// </remarks>
-internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : ShardPart, IHasRequests
+public sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : ShardPart, IHasRequests
 {
     // A few seconds of work. In a longer queue, reads would time out before their turn.
     private const long ReadBytesMax = 512 << 20;
@@ -27,29 +27,32 @@ internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : 
     private readonly Queue<Job> _reads = new();
     private long _readBytes;
 
+    /// <inheritdoc/>
     public override bool IsBusy => RequestCount + _rewrites.Count + _changes.Count > 0;
 
     /// <summary>The number of jobs that a client is waiting for.</summary>
     public int RequestCount => _reads.Count + _walks.Count;
 
     /// <summary>True if new reads of large keys must be refused.</summary>
-    public bool IsFull => _readBytes >= ReadBytesMax;
+    internal bool IsFull => _readBytes >= ReadBytesMax;
 
+    /// <inheritdoc/>
     public override void AddRoutes(Routes routes) => routes.On<ReplicaEffect.RunSlices>((at, _) => AddChange(replicas[at.Replica]));
 
+    /// <inheritdoc/>
     public override void Tick() => Step();
 
     /// <summary>True if a state of this size is read in slices.</summary>
-    public bool IsLarge(long bytes) => bytes >= shard.Options.Replica.LargeKeyBytes;
+    internal bool IsLarge(long bytes) => bytes >= shard.Options.Replica.LargeKeyBytes;
 
     /// <summary>Queues work on a large key of this size. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
-    public void AddRead(Func<Slicer, Sliced> work, long bytes, TimeSpan endsAt) => Add(_reads, new Job(Waiting(work), bytes, endsAt));
+    internal void AddRead(Func<Slicer, Sliced> work, long bytes, TimeSpan endsAt) => Add(_reads, new Job(Waiting(work), bytes, endsAt));
 
     /// <summary>Starts work on a key that may be large, and queues what remains after the first slice.</summary>
-    public void StartRead(Func<Slicer, Sliced> work, long bytes) => Start(_reads, work, bytes, TimeSpan.MaxValue);
+    internal void StartRead(Func<Slicer, Sliced> work, long bytes) => Start(_reads, work, bytes, TimeSpan.MaxValue);
 
     /// <summary>Queues work that reads all keys of a partition. It is dropped if it has not ended at <paramref name="endsAt"/>.</summary>
-    public void AddWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Add(_walks, new Job(Waiting(work), 0, endsAt));
+    internal void AddWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Add(_walks, new Job(Waiting(work), 0, endsAt));
 
     /// <summary>Starts work of a change feed or an audit. It takes turns with the changes, and does not count as a request.</summary>
     public void StartBackground(Func<Slicer, Sliced> work) => Start(_changes, work, 0, TimeSpan.MaxValue);
@@ -58,7 +61,7 @@ internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : 
     public void StartWalk(Func<Slicer, Sliced> work, TimeSpan endsAt) => Start(_walks, work, 0, endsAt);
 
     /// <summary>Queues the paused work of a replica, for which its writes wait. A rewrite may change all of its keys.</summary>
-    public void AddChange(HostedReplica hosted)
+    internal void AddChange(HostedReplica hosted)
     {
         Add(hosted.Replica.Pending.IsRewriting ? _rewrites : _changes, new Job(Waiting(Run), 0, TimeSpan.MaxValue));
 
@@ -69,7 +72,7 @@ internal sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : 
     }
 
     /// <summary>Runs one slice of each kind.</summary>
-    public void Step()
+    internal void Step()
     {
         Step(_rewrites);
         if (Step(_changes)) _changes.Enqueue(_changes.Dequeue());

@@ -145,7 +145,7 @@ internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenure
     }
 
     /// <summary>The disk refused everything that was pending.</summary>
-    public override void Lost(HostedReplica hosted)
+    internal override void Lost(HostedReplica hosted)
     {
         foreach (var (number, _) in _answers.Where(answer => answer.Value.Hosted == hosted).ToArray()) _answers.Remove(number);
     }

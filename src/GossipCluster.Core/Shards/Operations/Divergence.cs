@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
@@ -61,9 +60,7 @@ internal sealed class Divergence(
             NonVoters = Primaries.Count(hosted => !voting.VotesOnAll(hosted)),
             HeldBytes = replicas.HeldBytes,
             Keys = all.Sum(hosted => (long)hosted.Replica.KeyCount),
-            IndexEntries = all.Sum(hosted => ReplicaIndexes.Of(hosted.Replica.Durable).Sum(index => index.Entries.Count)),
             IndexBytes = all.Sum(hosted => hosted.Replica.Durable.IndexBytes),
-            IndexesUnbuilt = all.Sum(hosted => ReplicaIndexes.Of(hosted.Replica.Durable).Count(index => !index.IsBuilt)),
             IdsDropped = droppedIds.Count,
             LogEntries = all.Sum(hosted => (long)hosted.Replica.Log.EntryCount),
             LogShed = all.Sum(hosted => hosted.Replica.Log.Shed.Deltas + hosted.Replica.Log.Shed.Entries),

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Paxos;
@@ -68,8 +67,8 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     /// <param name="request">Gets the reply.</param>
     /// <param name="address">The replica.</param>
     /// <param name="known">The leaves of an earlier export, which are left out if they have not changed. Empty for everything.</param>
-    /// <param name="withDevices">True to add what buckets store about their devices, from the same moment.</param>
-    public void Begin(IReply<ExportPart?> request, ReplicaAddress address, ImmutableArray<UInt128> known, bool withDevices = false)
+    /// <param name="isRecord">Chooses hidden keys to add, from the same moment; null for none.</param>
+    public void Begin(IReply<ExportPart?> request, ReplicaAddress address, ImmutableArray<UInt128> known, Func<Key, bool>? isRecord = null)
     {
         if (replicas.Find(address) is not { Protocol.Role: { IsPrimary: true, IsUpToDate: true } } hosted || _exports.Count >= CountMax)
         {
@@ -83,7 +82,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         var export = new Export(question.Call, request, hosted, known, clocks, cut)
         {
             EndsAt = shard.Now + CatchUpPatience,
-            IsRecord = withDevices ? key => DeviceRecords.Includes(key) : null,
+            IsRecord = isRecord,
         };
         foreach (var compaction in hosted.Replica.Compactions.All()) export.Names.TryLearn(compaction, out _);
         _exports.Add(export.Number, export);

@@ -75,12 +75,18 @@ public enum Capacity
 public sealed record CapacityUse(Capacity Kind, long Used, long Max, Key? Place = null, string? Part = null)
 {
     /// <summary>A smaller limit is a rule that is meant to be reached, such as one device for each user.</summary>
-    internal const int WatchedLimitMin = 10;
+    public const int WatchedLimitMin = 10;
 
     private const int NearPercent = 80;
+    private const int UsesOfKindMax = 64;
 
     /// <summary>True if operators should be warned.</summary>
     public bool IsNearLimit => IsNear(Used, Max);
 
-    internal static bool IsNear(long used, long max) => max >= WatchedLimitMin && 100 * used >= NearPercent * max;
+    /// <summary>The uses that a survey reports, of all that it has found of one kind.</summary>
+    public static IEnumerable<CapacityUse> Fullest(IEnumerable<CapacityUse> uses) =>
+        uses.OrderByDescending(use => (double)use.Used / use.Max).Take(UsesOfKindMax);
+
+    /// <summary>True if operators should be warned of such a use.</summary>
+    public static bool IsNear(long used, long max) => max >= WatchedLimitMin && 100 * used >= NearPercent * max;
 }

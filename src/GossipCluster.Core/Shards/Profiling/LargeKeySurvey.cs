@@ -1,5 +1,3 @@
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Slicing;
@@ -16,69 +14,40 @@ internal sealed class LargeKeySurvey(Replica replica, Key key)
 
     private readonly ItemTree _tree = replica.Durable.Keys[key];
     private readonly OperationLimits _limits = replica.Options.Limits;
-    private (int Bytes, string? Pointer) _largestValue;
-    private int _memberCount;
+    private int _valueBytesMax;
 
-    public async Sliced<List<CapacityUse>> Run(Slicer slicer)
+    private Key Name => Aliases.NameOf(key, _tree);
+
+    public async Sliced<List<CapacityUse>> Run(FeatureSurvey[] features, Slicer slicer)
     {
         if (_tree.IsEmpty) return [];
 
-        var isDocument = _tree.Type == DataType.Document;
+        var whole = new CapacityUse(Capacity.KeyBytes, _tree.ByteCount, _limits.BytesMaxOf(key, _tree.Type), Name);
+        List<CapacityUse> uses = [whole, .. await MeasureParts(features, slicer)];
+        return uses.FindAll(use => use.IsNearLimit);
+    }
+
+    private async Sliced<List<CapacityUse>> MeasureParts(FeatureSurvey[] features, Slicer slicer)
+    {
+        foreach (var feature in features)
+        {
+            if (await feature.MeasureParts(replica, key, slicer) is { } uses) return uses;
+        }
+
         foreach (var slice in _tree.Slices(SliceBytes))
         {
-            if (isDocument) MeasureMembers(slice);
-            else MeasureValues(slice);
+            MeasureValues(slice);
             await slicer.Visit(slice.ByteCount);
         }
 
-        var name = Aliases.NameOf(key, _tree);
-        List<CapacityUse> uses =
-        [
-            new(Capacity.KeyBytes, _tree.ByteCount, _limits.BytesMaxOf(key, _tree.Type), name),
-            new(Capacity.ValueBytes, _largestValue.Bytes, _limits.RegisterBytesMax, name, _largestValue.Pointer),
-        ];
-
-        // A document with more members has grown by edits, which this limit does not stop.
-        var membersMax = _limits.OperationItemsMax;
-        if (_memberCount <= membersMax) uses.Add(new(Capacity.DocumentMembers, _memberCount, membersMax, name));
-        if (isDocument && DeviceSurvey.HasDevices(replica.Durable.Keys, key)) uses.Add(await MeasureForDevices(slicer));
-        return uses.FindAll(use => use.IsNearLimit);
+        return [new CapacityUse(Capacity.ValueBytes, _valueBytesMax, _limits.RegisterBytesMax, Name)];
     }
 
     private void MeasureValues(ItemTree slice)
     {
         foreach (ref readonly var item in slice)
         {
-            if (ItemPath.IsOfValue(item.Path) && item.Payload.Length > _largestValue.Bytes) _largestValue = (item.Payload.Length, null);
+            if (ItemPath.IsOfValue(item.Path)) _valueBytesMax = Math.Max(_valueBytesMax, item.Payload.Length);
         }
-    }
-
-    /// <summary>A large member has a large item, or so many appends that a slice begins with one.</summary>
-    private void MeasureMembers(ItemTree slice)
-    {
-        var isFirst = true;
-        foreach (ref readonly var item in slice)
-        {
-            if (!ItemPath.IsOfValue(item.Path)) return;
-            if (DocumentPath.IsVersion(item.Path) && DocumentPath.HolderOf(item.Path).IsEmpty) _memberCount++;
-            if (isFirst || item.ByteCount >= SliceBytes) MeasureMember(DocumentPath.PlaceOf(item.Path));
-            isFirst = false;
-        }
-    }
-
-    private void MeasureMember(ReadOnlySpan<byte> place)
-    {
-        var bytes = _tree.BytesBefore([.. place, ItemPath.Element + 1]) - _tree.BytesBefore(DocumentPath.VersionsAt(place));
-        if (bytes > _largestValue.Bytes) _largestValue = (bytes, DocumentErrors.PointerOf(place));
-    }
-
-    /// <summary>The stored size comes first, so that the text of a huge document is never built.</summary>
-    private async Sliced<CapacityUse> MeasureForDevices(Slicer slicer)
-    {
-        var stored = new CapacityUse(Capacity.SyncedKeyBytes, _tree.ByteCount, Upload.ItemBytesMax, key);
-        if (stored.IsNearLimit || !CapacityUse.IsNear(_tree.ByteCount, DeviceLimits.DocumentBytesMax)) return stored;
-
-        var (text, _) = await DocumentTag.Read(_tree, replica.Table, now: 0, slicer);
-        return new CapacityUse(Capacity.SyncedTextBytes, text.Length, DeviceLimits.DocumentBytesMax, key);
     }
 }

@@ -22,34 +22,31 @@ public sealed record BucketSize(string Type, string Bucket, long Keys, long Byte
 /// <param name="IsExact">False if there were too many buckets, so that their figures can be too low.</param>
 public sealed record Sizes(IReadOnlyList<KeySize> Keys, IReadOnlyList<BucketSize> Buckets, long KeysVisited, bool IsExact)
 {
+    /// <summary>The most buckets that a survey tells apart.</summary>
+    public const int BucketsMax = 2048;
+
     /// <summary>What is near a limit, and the users with the most devices.</summary>
     public IReadOnlyList<CapacityUse> Capacities { get; init; } = [];
 }
 
 /// <summary>Finds big keys, big buckets and near limits in a walk over the names and sizes of keys (docs/design.md#0073).</summary>
-internal sealed class SizeSurvey : IKeySizes
+internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
 {
     public const int KeysMax = 256;
-    public const int BucketsMax = 2048;
 
     // The work for one key, in the unit of a slicer.
     private const int VisitBytes = 16;
 
     // So many bytes of a large key take about as long as one key.
     private const int ItemBytesPerVisit = 512;
-    private const int UsesOfKindMax = 64;
 
     private readonly PriorityQueue<KeySize, int> _biggest = new();
-    private readonly HeavyHitters<Totals> _buckets = new(BucketsMax);
+    private readonly HeavyHitters<Totals> _buckets = new(Sizes.BucketsMax);
     private readonly List<CapacityUse> _uses = [];
     private readonly Queue<Key> _large = [];
-    private readonly IndexSurvey _indexes;
-    private DeviceSurvey _devices = new();
     private KeyTable _table = new();
     private bool _countsKeys;
     private long _visited;
-
-    public SizeSurvey() => _indexes = new IndexSurvey(AddIndex);
 
     public Sizes Result => new(
         [.. _biggest.UnorderedItems.Select(entry => entry.Element)],
@@ -57,14 +54,13 @@ internal sealed class SizeSurvey : IKeySizes
         _visited,
         _buckets.IsExact)
     {
-        Capacities = [.. _uses.Concat(_indexes.NearLimits).GroupBy(use => use.Kind).SelectMany(Fullest)],
+        Capacities = [.. _uses.Concat(features.SelectMany(feature => feature.NearLimits)).GroupBy(use => use.Kind).SelectMany(CapacityUse.Fullest)],
     };
 
     /// <summary>Adds a replica. Its keys may change between slices, and it may get another table.</summary>
     public async Sliced Visit(Replica replica, bool countsKeys, Slicer slicer)
     {
         _countsKeys = countsKeys;
-        _devices = new DeviceSurvey();
         var position = 0UL;
         while (position < KeyTable.WalkEnd)
         {
@@ -74,12 +70,8 @@ internal sealed class SizeSurvey : IKeySizes
             await slicer.Visit(VisitBytes * (_visited - before));
         }
 
-        _uses.AddRange(await _devices.NearLimits(replica.Durable, slicer));
-
-        // The first primary serves the devices, so its node knows how many the application allows.
-        if (countsKeys) _uses.AddRange(Fullest(_devices.Users));
-        while (_large.TryDequeue(out var key)) _uses.AddRange(await new LargeKeySurvey(replica, key).Run(slicer));
-        await _indexes.Visit(replica, slicer);
+        while (_large.TryDequeue(out var key)) _uses.AddRange(await new LargeKeySurvey(replica, key).Run(features, slicer));
+        foreach (var feature in features) await feature.EndReplica(replica, countsKeys, AddIndex, slicer);
     }
 
     void IKeySizes.Add(ReadOnlySpan<byte> flat, long heldBytes, int itemBytes)
@@ -88,11 +80,12 @@ internal sealed class SizeSurvey : IKeySizes
         var bucket = AddTo(prefix, heldBytes);
         if (Key.IsHiddenName(flat[prefix.Length..]))
         {
-            _devices.AddHidden(Key.OfFlat(flat));
+            var hidden = Key.OfFlat(flat);
+            foreach (var feature in features) feature.AddHidden(hidden);
             return;
         }
 
-        _devices.AddKey(prefix);
+        foreach (var feature in features) feature.AddKey(prefix);
         if (itemBytes >= LargeKeySurvey.KeyBytesMin)
         {
             _large.Enqueue(Key.OfFlat(flat));
@@ -103,9 +96,6 @@ internal sealed class SizeSurvey : IKeySizes
         var rank = itemBytes + flat.Length;
         if (_biggest.Count < KeysMax || (_biggest.TryPeek(out _, out var lowest) && rank > lowest)) Keep(Key.OfFlat(flat), rank);
     }
-
-    private static IEnumerable<CapacityUse> Fullest(IEnumerable<CapacityUse> uses) =>
-        uses.OrderByDescending(use => (double)use.Used / use.Max).Take(UsesOfKindMax);
 
     private static ReadOnlySpan<byte> BucketPrefixOf(ReadOnlySpan<byte> flat)
     {

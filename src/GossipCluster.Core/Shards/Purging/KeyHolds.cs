@@ -1,6 +1,6 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
@@ -55,7 +55,8 @@ internal sealed class KeyHolds(ShardContext shard, HostedReplicas replicas, Runn
     }
 
     private bool IsHeld(KeyRequest request) =>
-        request.Operation.WithoutConditions() is not (null or EditDocument { Root: DocumentStep.Rewrite })
+        request.Operation.WithoutConditions() is { } change
+        && TypeDefinition.Of(request.Command.Type).Rewriter?.IsRewrite(change) != true
         && _holds.Values.Any(hold => hold.Keys.Contains(request.Key) && !hold.Earlier.Contains(request));
 
     private void Begin(Arrival at, HoldRequest request)

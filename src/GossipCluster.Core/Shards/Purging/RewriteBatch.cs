@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -9,9 +8,9 @@ using GossipCluster.Core.Shards.Rounds;
 
 namespace GossipCluster.Core.Shards.Purging;
 
-/// <summary>Rewrites a few documents while the primaries of all regions hold their writes back.</summary>
+/// <summary>Rewrites a few keys of one data type while the primaries of all regions hold their writes back.</summary>
 /// <remarks><code>HoldRequest -> HoldReply from each primary -> fetch their writes -> rewrite -> HoldEnd</code></remarks>
-internal sealed class RewriteBatch(ShardContext shard, HostedReplica hosted, List<Key> keys, KeyRequests requests)
+internal sealed class RewriteBatch(ShardContext shard, HostedReplica hosted, TypeDefinition type, List<Key> keys, KeyRequests requests)
 {
     // The patience is below the timeout of the writes that wait meanwhile.
     private static readonly RoundTerms Terms =
@@ -54,8 +53,9 @@ internal sealed class RewriteBatch(ShardContext shard, HostedReplica hosted, Lis
     private Write Begin(Key key)
     {
         _ = WriteQuorum.TryResolve(hosted.Address.N, QuorumParameters.None, QuorumProperties.Standard, [], out var quorum);
-        var command = new WriteCommand(key, DataType.Document, TextRewrite.Edit, quorum) { Observed = _holding!.Clock, TimeToLive = null };
-        if (key.IsAtomic) command = command with { Operation = new Operation.Conditional(TextRewrite.Edit), Deciding = Deciding.Always };
+        var rewrite = type.Rewriter!.Rewrite;
+        var command = new WriteCommand(key, type.Type, rewrite, quorum) { Observed = _holding!.Clock, TimeToLive = null };
+        if (key.IsAtomic) command = command with { Operation = new Operation.Conditional(rewrite), Deciding = Deciding.Always };
 
         var write = new Write(key);
         requests.Begin(write, command, hosted.Address, trace: null);

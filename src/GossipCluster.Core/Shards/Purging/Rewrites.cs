@@ -1,7 +1,8 @@
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
@@ -9,7 +10,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Purging;
 
-/// <summary>Lets the first primary give each edited document a <see cref="TextRewrite"/>, one batch at a time.</summary>
+/// <summary>Lets the first primary give each edited key its <see cref="IRewriter.Rewrite"/>, one batch at a time.</summary>
 internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests requests) : ShardPart
 {
     // Bounds the time for which a batch holds its keys. A larger document has its own batch, and may need several writes.
@@ -35,7 +36,10 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
     }
 
     /// <summary>Goes on until no document has a value that the present writes have changed, removed or won against.</summary>
-    public IEnumerable<PurgeWait> UntilRewritten(HostedReplica hosted)
+    public IEnumerable<PurgeWait> UntilRewritten(HostedReplica hosted) =>
+        Catalog.Types.Where(type => type.Rewriter is not null).SelectMany(type => UntilRewritten(hosted, type));
+
+    private IEnumerable<PurgeWait> UntilRewritten(HostedReplica hosted, TypeDefinition type)
     {
         if (hosted.Protocol.Role.Primaries[0] != shard.Self) yield break;
 
@@ -43,11 +47,11 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
         while (open is not { Count: 0 })
         {
             List<Key>? edited = null;
-            work.AddWalk(async slicer => edited = await FindEdited(hosted.Replica, open, slicer), endsAt: TimeSpan.MaxValue);
+            work.AddWalk(async slicer => edited = await FindEdited(hosted.Replica, type, open, slicer), endsAt: TimeSpan.MaxValue);
             while (edited is null) yield return open is null ? PurgeWait.Work : PurgeWait.Rewrites;
 
             open = [.. edited.Where(key => BytesOf(hosted, key) > BatchBytesMax)];
-            List<RewriteBatch> batches = [.. InBatches(hosted, edited).Select(keys => new RewriteBatch(shard, hosted, keys, requests))];
+            var batches = InBatches(hosted, edited).Select(keys => new RewriteBatch(shard, hosted, type, keys, requests)).ToList();
             batches.ForEach(_batches.Enqueue);
             while (batches is [.., { HasEnded: false }]) yield return PurgeWait.Rewrites;
 
@@ -57,7 +61,7 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
 
     private static long BytesOf(HostedReplica hosted, Key key) => hosted.Replica.Durable.TreeOf(key).ByteCount;
 
-    private static async Sliced<List<Key>> FindEdited(Replica replica, HashSet<Key>? among, Slicer slicer)
+    private static async Sliced<List<Key>> FindEdited(Replica replica, TypeDefinition type, HashSet<Key>? among, Slicer slicer)
     {
         List<Key> edited = [];
         for (var position = 0UL; position < KeyTable.WalkEnd;)
@@ -65,7 +69,8 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
             var keys = replica.Durable.Keys.Walk(position, out _, out position).ToArray();
             foreach (var (key, tree) in keys)
             {
-                if (among?.Contains(key) != false && await TextRewrite.IsNeededBy(tree, slicer)) edited.Add(key);
+                var isCandidate = among?.Contains(key) != false && !tree.IsEmpty && tree.Type == type.Type;
+                if (isCandidate && await type.Rewriter!.IsNeededBy(tree, slicer)) edited.Add(key);
             }
 
             await slicer.Visit(keys.Length * Slicer.LookupBytes);

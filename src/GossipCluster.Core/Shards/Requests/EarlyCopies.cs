@@ -96,7 +96,7 @@ internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, R
     /// <see cref="Settling"/> finds only what is durable somewhere, so a copy must have arrived or be
     /// lost before its id can be settled.
     /// </summary>
-    private bool MayGo(RunningWrite write) => TypeDefinition.Of(write.Command.Type).AllowsEarlyCopies
+    private bool MayGo(RunningWrite write) => TypeDefinition.Of(write.Command.Type).Policy.AllowsEarlyCopies
         && write.CopiesWithoutOwnDisk <= _peers.Count
         && (write.Id is not { } id || id.MadeAt - shard.RefusedUpTo > 2 * shard.Options.MessageLifetimeMax.TotalMilliseconds);
 

@@ -60,7 +60,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     }
 
     /// <summary>A replica's disk refused everything that was pending, for certain. None of it was applied.</summary>
-    public override void Lost(HostedReplica hosted)
+    internal override void Lost(HostedReplica hosted)
     {
         foreach (var request in parts.Running.All)
         {
@@ -68,7 +68,7 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
         }
     }
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         foreach (var request in parts.Running.All) request.Advance(WriteInput.ReachabilityChanged(node, isReachable));
     }
@@ -147,8 +147,8 @@ internal sealed class KeyRequests(ShardContext shard, HostedReplicas replicas, R
     private static WriteReply.Refused NeedsUpgrade(DataType type) => new(new OperationError(
         OperationProblem.OlderNodes, "Nothing was changed: older nodes could not read this write. Finish the upgrade first.", type));
 
-    private static bool NeedsState(WriteCommand command) => command.Operation.NeedsState
-        || (command.Operation.Removes && (command.Observed is null || TypeDefinition.Of(command.Type).WritesAfterBarrier));
+    private static bool NeedsState(WriteCommand command) => command.Operation is IEdit { NeedsState: true }
+        || (command.Operation.Removes && (command.Observed is null || TypeDefinition.Of(command.Type).Policy.WritesAfterBarrier));
 
     private void Begin(
         WriteCommand command, HostedReplica hosted, IReply<WriteReply>? client, RequestOrigin? origin, IWriteTrace? trace,

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Keeps writes that <see cref="Operation.TakesTurns">take turns</see> apart from the decisions on their key.</summary>
+/// <summary>Keeps writes that <see cref="IEdit.TakesTurns">take turns</see> apart from the decisions on their key.</summary>
 /// <remarks>
 /// Both go to the first reachable primary. There, a plain write cannot see a draft, and a draft cannot see a write that is not durable yet.
 /// Requests of one kind see each other, so any number of them run together (docs/design.md#0086).
@@ -19,7 +19,7 @@ internal sealed class KeyTurns(ShardContext shard) : Admission
 
     public override void Plan(WriteCommand command, ref WriteQuorum quorum, ref WriteOptions options)
     {
-        if (command.Operation.TakesTurns) options = options with { PrefersFirstPrimary = true };
+        if (command.Operation is IEdit { TakesTurns: true }) options = options with { PrefersFirstPrimary = true };
     }
 
     public override bool Admits(KeyRequest request)
@@ -48,9 +48,9 @@ internal sealed class KeyTurns(ShardContext shard) : Admission
     }
 
     private static bool Concerns(KeyRequest request) => request.Decides
-        ? !request.Key.IsAtomic && TypeDefinition.Of(request.Command.Type).WritesAfterBarrier
+        ? !request.Key.IsAtomic && TypeDefinition.Of(request.Command.Type).Policy.WritesAfterBarrier
             && request.Operation.WithoutConditions() is not null
-        : request.Operation.TakesTurns;
+        : request.Operation is IEdit { TakesTurns: true };
 
     private void EndTurns(Key key, Predicate<Turn> hasEnded)
     {

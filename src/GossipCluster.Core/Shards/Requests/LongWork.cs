@@ -45,7 +45,7 @@ internal sealed class LongWork(RequestParts parts) : ShardPart
     }
 
     private static bool WaitsHere(KeyRequest request) =>
-        request is { Phase: not RequestPhase.Routing, MayWait: false, Operation.Patience.OutlastsLongWork: true };
+        request is { Phase: not RequestPhase.Routing, MayWait: false, Operation: ReturningOperation { Patience.OutlastsLongWork: true } };
 
     private object? WorkOf(HostedReplica hosted) =>
         hosted.Protocol.Commit.PausedWork ?? parts.LargeReads.GetValueOrDefault(hosted)?.FirstOrDefault();

@@ -75,7 +75,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
         _unasked.Clear();
     }
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         _withOtherShards.Remove(node);
         Tick();
@@ -177,7 +177,7 @@ internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) 
     private void Pass(KeyRequest request, DotSet clock)
     {
         var needed = shard.Rules.ClockBeforeCommands(clock);
-        if (request.Command.Observed is { } context && TypeDefinition.Of(request.Command.Type).WritesAfterBarrier)
+        if (request.Command.Observed is { } context && TypeDefinition.Of(request.Command.Type).Policy.WritesAfterBarrier)
             needed = context.Union(needed ?? DotSet.Empty);
 
         request.Prerequisite = new Prerequisite(needed) { IsOfBarrier = true };

@@ -66,7 +66,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
         routes.On<OwnReadInput>((_, own) => Feed(own.Read, own.Input));
     }
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         foreach (var read in _running.Values.ToArray()) Feed(read, ReadInput.ReachabilityChanged(node, isReachable));
     }

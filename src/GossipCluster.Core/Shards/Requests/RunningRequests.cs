@@ -41,7 +41,7 @@ internal sealed class RunningRequests : ShardPart, IHasRequests
 
     public KeyRequest? this[ulong number] => _all.TryGetValue(number, out var request) ? request : null;
 
-    public override long OldestRunningId(HostedReplica? hosted) =>
+    internal override long OldestRunningId(HostedReplica? hosted) =>
         _all.Values.Min(write => write.Id is { IsOfNode: true } id ? id.MadeAt : (long?)null) ?? long.MaxValue;
 
     public void Add(KeyRequest request)

@@ -77,10 +77,10 @@ internal static class WriteReplies
     /// </summary>
     private static bool MustDeliver(KeyRequest write) => write.Result is { HasData: true } && (write.Decides
         ? !write.NeedsMoreThanMajority
-        : !write.NeedsOtherCopies && write.Operation.ReturnsWhatItRemoves);
+        : !write.NeedsOtherCopies && write.Operation is Procedure { ReturnsWhatItRemoves: true });
 
     private static bool MayUseContext(KeyRequest write) =>
-        write.Operation.Removes && TypeDefinition.Of(write.Command.Type).RemovesByContext
+        write.Operation.Removes && TypeDefinition.Of(write.Command.Type).Policy.RemovesByContext
         && write.Command is { Observed: null, Operation: not Operation.Replace };
 
     /// <summary>

@@ -24,7 +24,7 @@ internal sealed class IdUpkeep(ShardContext shard, HostedReplicas replicas, Ball
     private readonly Dictionary<HostedReplica, TimeSpan> _compactionTriedAt = [];
     private readonly Dictionary<HostedReplica, TimeSpan> _settlingTriedAt = [];
 
-    public override void Review()
+    internal override void Review()
     {
         var visits = 0L;
         foreach (var hosted in replicas.All.Where(hosted => hosted.Protocol.IsPrimary))

@@ -53,7 +53,7 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
             hosted.Replica.Log.Shorten(share);
     }
 
-    public override void Lost(HostedReplica hosted) => _pendingBytes = 0;
+    internal override void Lost(HostedReplica hosted) => _pendingBytes = 0;
 
     public override void Check() => DeleteExpired();
 

@@ -74,7 +74,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (!hasNewRing && shard.View.HasRing) Review();
     }
 
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         if (isReachable) return;
         foreach (var (hosted, voter) in _voters)
@@ -93,9 +93,9 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         if (hosted.HasSlowDisk) AskForSuccessors(voter);
     }
 
-    public override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
+    internal override void Lost(HostedReplica hosted) => _voters.GetValueOrDefault(hosted)?.EndAttempts();
 
-    public override void Dropped(HostedReplica standIn)
+    internal override void Dropped(HostedReplica standIn)
     {
         if (_voters.Remove(standIn, out var voter)) _busy.Remove(voter);
     }
@@ -105,7 +105,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
         foreach (var voter in _busy.ToArray()) Continue(voter);
     }
 
-    public override void Review()
+    internal override void Review()
     {
         foreach (var hosted in replicas.All) Review(hosted);
     }

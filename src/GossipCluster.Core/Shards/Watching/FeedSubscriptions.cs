@@ -43,7 +43,7 @@ internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas repli
     public override void ViewChanged(ShardView before) => ReviewSources();
 
     /// <remarks>A source on the smaller side of a split sees no changes. A new stream tells a reader of names about that.</remarks>
-    public override void ReachabilityChanged(NodeName node, bool isReachable)
+    internal override void ReachabilityChanged(NodeName node, bool isReachable)
     {
         ReviewSources();
         if (isReachable) return;

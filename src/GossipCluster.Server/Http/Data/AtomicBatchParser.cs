@@ -1,10 +1,10 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Atomic;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 using Microsoft.Extensions.Primitives;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Node.Http.Data;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
 using Microsoft.Extensions.Primitives;

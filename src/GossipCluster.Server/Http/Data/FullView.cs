@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Http.Data;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Messages;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Http.Data;
 

@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Streams;
 using GossipCluster.Node.Http.Messages;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Streams;
 
 namespace GossipCluster.Node.Http.Data;
 

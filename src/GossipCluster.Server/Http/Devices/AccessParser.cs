@@ -1,8 +1,8 @@
 using System.Text.Json;
 using GossipCluster.Client.Devices;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Indexes;
-using GossipCluster.Core.Data.Queries;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Devices;

@@ -1,7 +1,7 @@
 using GossipCluster.Actors.Hosting;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;

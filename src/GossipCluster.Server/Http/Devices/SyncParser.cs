@@ -2,9 +2,9 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using GossipCluster.Client.Devices;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Transactions;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Data;
 using GossipCluster.Node.Logging;
 
 namespace GossipCluster.Node.Http.Messages;

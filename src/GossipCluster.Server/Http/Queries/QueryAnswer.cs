@@ -1,6 +1,6 @@
 using System.Text;
-using GossipCluster.Core.Data.Queries;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Queries;

@@ -1,8 +1,8 @@
 using System.Globalization;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Queries;
-using GossipCluster.Core.Shards.Queries;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Queries;

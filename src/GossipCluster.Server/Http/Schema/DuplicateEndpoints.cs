@@ -1,6 +1,7 @@
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Documents.Indexes;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
@@ -26,7 +27,7 @@ internal sealed class DuplicateEndpoints(IStore store, ICluster cluster)
         if (bucket is not null && StoreGateway.KeyOf(type, path, "k", out _) is { } badBucket) return badBucket;
 
         List<object> duplicates = [];
-        foreach (var index in type.Properties.Indexes.Names.Where(IndexList.IsUnique))
+        foreach (var index in type.Properties.Indexes.Names.Where(IndexDefinition.IsUnique))
         {
             var (found, failure) = await new DuplicateSearch(store, cluster.State.Ring, type, index).RunAsync(bucket, http.RequestAborted);
             if (failure is not null) return Refusal.Unavailable(failure);

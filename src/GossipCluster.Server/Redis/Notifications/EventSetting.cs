@@ -1,8 +1,8 @@
 using System.Text;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Notifications;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Notifications;
 
 namespace GossipCluster.Node.Redis.Notifications;
 

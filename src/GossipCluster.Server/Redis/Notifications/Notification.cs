@@ -2,9 +2,9 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Redis.Notifications;
 

@@ -10,7 +10,7 @@ internal sealed class ClientTracking(NodeStore store, ClusterDirectory directory
     private TrackingHub? _hub;
     private int _clientCount;
 
-    /// <inheritdoc cref="Core.Shards.Tracking.Tracker.Counts"/>
+    /// <inheritdoc cref="GossipCluster.Redis.Tracking.Tracker.Counts"/>
     public (int Clients, int Keys, int Items, int Prefixes) Counts => _hub?.Tracker.Counts ?? default;
 
     /// <summary>The caller must <see cref="Leave"/>.</summary>

@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Shards.Tracking;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Tracking;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis.Tracking;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
-using static GossipCluster.Core.Data.Redis.RedisReply;
+using GossipCluster.Redis;
+using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Node.Redis.Tracking;
 

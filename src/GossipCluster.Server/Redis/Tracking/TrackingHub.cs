@@ -4,7 +4,7 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Tracking;
+using GossipCluster.Redis.Tracking;
 
 namespace GossipCluster.Node.Redis.Tracking;
 

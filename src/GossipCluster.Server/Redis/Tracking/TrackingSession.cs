@@ -2,10 +2,9 @@ using System.Globalization;
 using System.Text;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
-using GossipCluster.Core.Data.Redis.Tracking;
-using GossipCluster.Core.Shards.Tracking;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
+using GossipCluster.Redis.Tracking;
 
 namespace GossipCluster.Node.Redis.Tracking;
 

@@ -1,8 +1,8 @@
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents;
-using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Atomic;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 

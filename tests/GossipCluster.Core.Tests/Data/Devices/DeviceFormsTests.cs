@@ -1,8 +1,8 @@
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Queries;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Redis;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 
 namespace GossipCluster.Core.Tests.Data.Devices;

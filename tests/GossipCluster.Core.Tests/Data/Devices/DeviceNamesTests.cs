@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Devices;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Core.Tests.Data.Devices;
 

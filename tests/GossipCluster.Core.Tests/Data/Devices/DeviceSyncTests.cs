@@ -1,8 +1,8 @@
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 
 namespace GossipCluster.Core.Tests.Data.Devices;

@@ -1,5 +1,5 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 

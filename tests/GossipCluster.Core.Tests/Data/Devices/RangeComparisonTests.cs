@@ -1,7 +1,7 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 
 namespace GossipCluster.Core.Tests.Data.Devices;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Devices.SharedBucket;
 

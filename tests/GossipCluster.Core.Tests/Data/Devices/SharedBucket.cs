@@ -1,14 +1,15 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Atomic;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Core.Tests.Data.Devices;
 
@@ -109,7 +110,7 @@ internal sealed class SharedBucket
             Room = Room,
             RetryWindow = TimeSpan.FromMinutes(5),
             Reaches = _ => true,
-            IndexOf = name => Array.Find(ReplicaIndexes.Of(Replica.Durable), index => index.Shape.Name == name),
+            Features = new(new IndexFinder(name => Array.Find(ReplicaIndexes.Of(Replica.Durable), index => index.Shape.Name == name))),
         };
         var work = operation.Draft(bucket);
         while (slicer.IsPaused) slicer.RunSlice();

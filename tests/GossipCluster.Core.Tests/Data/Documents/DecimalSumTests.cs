@@ -1,6 +1,6 @@
 using System.Globalization;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Core.Tests.Data.Documents;

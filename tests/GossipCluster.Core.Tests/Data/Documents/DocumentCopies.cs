@@ -43,7 +43,7 @@ internal sealed class DocumentCopies
     public static void AssertReadsAsBuilt(Replica replica)
     {
         var tree = replica.Durable.TreeOf(Order);
-        if (tree.IsEmpty || tree.ByteCount > TypeDefinition.Of(DataType.Document).ReadAtOnceBytesMax) return;
+        if (tree.IsEmpty || tree.ByteCount > TypeDefinition.Of(DataType.Document).FastReader!.BytesMax) return;
 
         var walk = new ValueWalk(tree, replica.Table, KeyNotes.Of(tree, replica.Table, replica.Now()));
         walk.Run(Slicer.Unlimited).GetResult();

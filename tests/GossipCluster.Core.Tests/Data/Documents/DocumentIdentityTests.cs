@@ -1,9 +1,9 @@
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Data;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Core.Tests.Data.Documents;

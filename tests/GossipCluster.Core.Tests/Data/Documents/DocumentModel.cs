@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Core.Tests.Data.Documents;
 

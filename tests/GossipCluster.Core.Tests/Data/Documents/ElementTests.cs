@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Documents.DocumentCopies;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using GossipCluster.Core.Data.Documents;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Indexes;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using static GossipCluster.Core.Tests.Data.Documents.DocumentCopies;
 

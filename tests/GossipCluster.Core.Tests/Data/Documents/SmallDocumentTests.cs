@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using CsCheck;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 using static GossipCluster.Core.Tests.Data.Documents.DocumentCopies;
 
 namespace GossipCluster.Core.Tests.Data.Documents;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Core.Tests.Data.Indexes;
 

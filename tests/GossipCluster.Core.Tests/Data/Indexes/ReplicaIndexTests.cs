@@ -1,11 +1,11 @@
 using System.Text;
-using GossipCluster.Core.Data.Documents;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Tests.Data.Documents;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Core.Tests.Data.Indexes;
 

@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Core.Tests.Data.Indexes;
 

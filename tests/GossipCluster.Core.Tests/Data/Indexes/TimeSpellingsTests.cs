@@ -1,5 +1,5 @@
 using System.Text;
-using GossipCluster.Core.Data.Indexes;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Core.Tests.Data.Indexes;
 

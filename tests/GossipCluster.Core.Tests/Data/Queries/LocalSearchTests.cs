@@ -1,7 +1,7 @@
 using System.Text;
-using GossipCluster.Core.Data.Indexes;
-using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Core.Tests.Data.Queries;
 

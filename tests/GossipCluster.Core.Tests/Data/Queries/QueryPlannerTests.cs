@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Indexes;
-using GossipCluster.Core.Data.Queries;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Core.Tests.Data.Queries;
 

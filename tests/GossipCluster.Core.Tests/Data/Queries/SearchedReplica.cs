@@ -1,9 +1,9 @@
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Queries;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Core.Tests.Data.Queries;
 

@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Core.Tests.Data.Redis;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using CsCheck;
-using GossipCluster.Core.Data.Redis;
+using GossipCluster.Redis;
 using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Core.Tests.Data.Redis;

@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Redis;
 using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Core.Tests.Data.Redis;

@@ -1,7 +1,7 @@
 using System.Text;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Redis;
 using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Core.Tests.Data.Redis;

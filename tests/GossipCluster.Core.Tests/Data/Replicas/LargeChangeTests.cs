@@ -1,11 +1,11 @@
 using System.Text;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Tests.Slicing;
 using GossipCluster.Core.Wire;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
 

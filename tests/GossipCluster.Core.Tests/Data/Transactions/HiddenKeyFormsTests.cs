@@ -1,8 +1,4 @@
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
@@ -10,6 +6,10 @@ using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Tests.Data.Devices;
 using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Atomic;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Core.Tests.Data.Transactions;
 

@@ -1,11 +1,12 @@
 using CsCheck;
-using GossipCluster.Core.Data.Documents.Atomic;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Atomic;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Core.Tests.Data.Types;
 
@@ -85,7 +86,9 @@ public sealed class OperationWireTests
     [Fact]
     public void There_is_a_form_for_every_operation() =>
         Assert.Equal(
-            typeof(Operation).Assembly.GetExportedTypes().Count(type => !type.IsAbstract && type.IsSubclassOf(typeof(Operation))),
+            typeof(Operation).Assembly.GetExportedTypes()
+                .Concat(Catalog.Modules.SelectMany(module => module.GetType().Assembly.GetExportedTypes()))
+                .Count(type => !type.IsAbstract && type.IsSubclassOf(typeof(Operation))),
             Operations.Select(operation => operation.GetType()).Distinct().Count());
 
     [Fact(DisplayName = "Truncated, changed or random bytes are refused with a reason or are a valid operation, and never throw")]

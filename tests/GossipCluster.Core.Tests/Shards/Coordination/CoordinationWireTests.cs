@@ -1,16 +1,18 @@
 using CsCheck;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Queries;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Shards;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Core.Tests.Shards.Coordination;
 
@@ -126,7 +128,8 @@ public sealed class CoordinationWireTests
     [Fact]
     public void Every_message_has_a_binary_form() =>
         Assert.Equal(
-            typeof(CallMessage).Assembly.GetTypes().Count(type => !type.IsAbstract && type.IsSubclassOf(typeof(CallMessage))),
+            typeof(CallMessage).Assembly.GetTypes().Concat(Catalog.Modules.SelectMany(module => module.GetType().Assembly.GetTypes()))
+                .Count(type => !type.IsAbstract && type.IsSubclassOf(typeof(CallMessage))),
             Messages.Select(message => message.GetType()).Distinct().Count());
 
     [Fact(DisplayName = "Truncated, changed or random bytes are either a message or refused with a reason; nothing throws")]

@@ -1,13 +1,15 @@
 using System.Text;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Profiling;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Core.Tests.Shards.Profiling;
@@ -141,7 +143,7 @@ public sealed class CapacityTests
 
     private Sizes Survey()
     {
-        var survey = new SizeSurvey();
+        var survey = new SizeSurvey([.. Catalog.Modules.Select(module => module.NewSurvey())]);
         survey.Visit(_replica, countsKeys: true, Slicer.Unlimited).GetResult();
         return survey.Result;
     }

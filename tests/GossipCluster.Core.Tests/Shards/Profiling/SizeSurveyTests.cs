@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Slicing;
 
@@ -10,7 +11,7 @@ namespace GossipCluster.Core.Tests.Shards.Profiling;
 public sealed class SizeSurveyTests
 {
     private readonly Replica _replica = new(new ReplicaId(NodeName.Of("a"), 1));
-    private readonly SizeSurvey _survey = new();
+    private readonly SizeSurvey _survey = new([.. Catalog.Modules.Select(module => module.NewSurvey())]);
 
     [Fact]
     public void Buckets_add_up_to_the_memory_of_the_replica_and_packed_keys_are_ranked_too()
@@ -34,13 +35,13 @@ public sealed class SizeSurveyTests
     [Fact]
     public void A_big_bucket_of_small_keys_is_found_among_more_buckets_than_fit()
     {
-        for (var i = 0; i < 3 * SizeSurvey.BucketsMax; i++) Add(i % 10 == 0 ? "big" : $"user{i}", $"k{i}", elements: 1);
+        for (var i = 0; i < 3 * Sizes.BucketsMax; i++) Add(i % 10 == 0 ? "big" : $"user{i}", $"k{i}", elements: 1);
 
         _survey.Visit(_replica, countsKeys: true, Slicer.Unlimited).GetResult();
 
         var sizes = _survey.Result;
         Assert.False(sizes.IsExact);
-        Assert.InRange(sizes.Buckets.Count, 1, SizeSurvey.BucketsMax);
+        Assert.InRange(sizes.Buckets.Count, 1, Sizes.BucketsMax);
         Assert.True(sizes.Buckets.MaxBy(bucket => bucket.Bytes) is { Bucket: "big", Keys: 615 });
     }
 

@@ -1,8 +1,8 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Tests.Data.Documents;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Core.Tests.Shards.Queries;
 

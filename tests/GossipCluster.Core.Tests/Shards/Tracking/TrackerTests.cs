@@ -1,10 +1,9 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis.Tracking;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Tracking;
+using GossipCluster.Redis.Tracking;
 
 namespace GossipCluster.Core.Tests.Shards.Tracking;
 

@@ -1,7 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Queries;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Shards;
 
 namespace GossipCluster.Node.Tests.Http.Data;
 

@@ -1,8 +1,8 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Tests.Http.Data;
 using Microsoft.Extensions.DependencyInjection;

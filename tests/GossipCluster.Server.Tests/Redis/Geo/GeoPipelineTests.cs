@@ -1,5 +1,5 @@
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Redis;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Tests.Redis.Geo;
 

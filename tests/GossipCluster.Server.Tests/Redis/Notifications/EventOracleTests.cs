@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
 using static GossipCluster.Node.Tests.Redis.CommandPatterns;
 
 namespace GossipCluster.Node.Tests.Redis.Notifications;

@@ -1,6 +1,6 @@
 using System.Threading.Channels;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Node.Redis.Notifications;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Tests.Redis.Notifications;
 

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.MultiNode.TestKit;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Node.Tests.Redis.Options;
 

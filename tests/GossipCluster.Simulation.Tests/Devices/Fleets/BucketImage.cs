@@ -1,10 +1,10 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;
 

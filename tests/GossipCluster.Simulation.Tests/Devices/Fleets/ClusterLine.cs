@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
+using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;
 

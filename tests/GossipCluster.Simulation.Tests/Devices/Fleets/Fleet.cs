@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Devices;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Offline;
 using GossipCluster.Simulation.Tests.Decisions;
 

@@ -1,11 +1,12 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Data.Indexes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Atomic;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;
 
@@ -75,7 +76,8 @@ internal sealed class FleetOnReplica : ISeededRun, IFleetStore
         var context = new WriteContext(DateTimeOffset.UnixEpoch.AddYears(50) + World.Now) { IsAtomic = true };
         var draft = new BucketDraft(_drafts, bucket, context, long.MaxValue, Slicer.Unlimited)
         {
-            Room = new DraftRoom(ForKey: true, ForIndex: true), RetryWindow = TimeSpan.Zero, Reaches = _ => true, IndexOf = _ => _index,
+            Room = new DraftRoom(ForKey: true, ForIndex: true), RetryWindow = TimeSpan.Zero, Reaches = _ => true,
+            Features = new(new IndexFinder(_ => _index)),
         };
         return operation.Draft(draft).GetResult().Result;
     }

@@ -1,4 +1,4 @@
-using GossipCluster.Core.Data.Devices;
+using GossipCluster.Documents.Devices;
 using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;

@@ -1,6 +1,6 @@
-using GossipCluster.Core.Data.Devices;
-using GossipCluster.Core.Data.Indexes;
-using GossipCluster.Core.Data.Queries;
+using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;
 

@@ -1,7 +1,7 @@
 using System.Text;
-using GossipCluster.Core.Data.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
+using GossipCluster.Documents.Devices;
 using static GossipCluster.Simulation.Tests.Devices.Fleets.FleetPromises;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;

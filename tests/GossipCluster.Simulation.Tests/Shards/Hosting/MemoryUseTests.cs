@@ -41,7 +41,7 @@ public sealed class MemoryUseTests
         world.Settle();
 
         Assert.Equal(0, syncs.Count);
-        Assert.Equal([new Core.Data.Redis.RedisReply.Whole(1)], Assert.IsType<WriteReply.Written>(read.Reply).Replies);
+        Assert.Equal([new GossipCluster.Redis.RedisReply.Whole(1)], Assert.IsType<WriteReply.Written>(read.Reply).Replies);
         Assert.False(Has(world[0], Name));
     }
 
@@ -112,7 +112,7 @@ public sealed class MemoryUseTests
         var refused = world.Command(world[0], differing, "SCARD");
         world.Pass(0.5);
 
-        Assert.Equal([new Core.Data.Redis.RedisReply.Whole(1)], Assert.IsType<WriteReply.Written>(served.Reply).Replies);
+        Assert.Equal([new GossipCluster.Redis.RedisReply.Whole(1)], Assert.IsType<WriteReply.Written>(served.Reply).Replies);
         var sentence = (refused.Reply as WriteReply.Unavailable)?.Sentence ?? "answered";
         Assert.Equal(mutant == Mutant.None, sentence.Contains("memory or disks are full", StringComparison.Ordinal));
 

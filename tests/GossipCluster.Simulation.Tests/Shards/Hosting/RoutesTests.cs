@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Audit;
 using GossipCluster.Core.Shards.Coordination;
@@ -43,7 +44,12 @@ public sealed class RoutesTests
     }
 
     private static List<Type> TypesOf(Type family) =>
-        [.. typeof(Shard).Assembly.GetTypes().Where(type => !type.IsAbstract && family.IsAssignableFrom(type))];
+    [
+        .. from assembly in Catalog.Modules.Select(module => module.GetType().Assembly).Append(typeof(Shard).Assembly)
+           from type in assembly.GetTypes()
+           where !type.IsAbstract && family.IsAssignableFrom(type)
+           select type,
+    ];
 
     private sealed record Stray : ShardEffect;
 }

@@ -1,12 +1,12 @@
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis.Atomic;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Purging;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Redis.Atomic;
 
 namespace GossipCluster.Simulation.Tests.Shards.Purging;
 

@@ -1,11 +1,11 @@
 using System.Text;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Purging;
 using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Data;
 using GossipCluster.Simulation.Tests.Decisions;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 

@@ -1,11 +1,11 @@
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Wire;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Simulation.Tests.Shards.Requests;
 

@@ -1,4 +1,4 @@
-using GossipCluster.Core.Shards.Tracking;
+using GossipCluster.Redis.Tracking;
 
 namespace GossipCluster.Simulation.Tests.Shards.Tracking;
 

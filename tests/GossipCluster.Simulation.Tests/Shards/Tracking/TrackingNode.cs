@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Tracking;
+using GossipCluster.Redis.Tracking;
 
 namespace GossipCluster.Simulation.Tests.Shards.Tracking;
 

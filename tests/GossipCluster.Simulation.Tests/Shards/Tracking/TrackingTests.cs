@@ -1,4 +1,4 @@
-using GossipCluster.Core.Shards.Tracking;
+using GossipCluster.Redis.Tracking;
 using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Shards.Tracking;

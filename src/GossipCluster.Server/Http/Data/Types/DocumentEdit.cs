@@ -2,9 +2,9 @@ using System.Buffers;
 using System.Diagnostics;
 using System.Text.Json;
 using GossipCluster.Client.Edits;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Node.Http.Data.Types;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using GossipCluster.Client.Edits;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Documents.Data;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data.Types;

@@ -1,7 +1,7 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Documents.Data;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data.Types;

@@ -1,6 +1,6 @@
 using GossipCluster.Client.Edits;
-using GossipCluster.Core.Data.Documents;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Node.Http.Data.Types;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Redis;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Messages;
+using GossipCluster.Redis;
 
 namespace GossipCluster.Node.Http.Data.Types;
 

@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
-using GossipCluster.Core.Data.Documents;
+using GossipCluster.Documents.Data;
 using GossipCluster.Node.Http.Messages;
-using static GossipCluster.Core.Data.Documents.DocumentStep;
+using static GossipCluster.Documents.Data.DocumentStep;
 
 namespace GossipCluster.Node.Http.Data.Types;
 

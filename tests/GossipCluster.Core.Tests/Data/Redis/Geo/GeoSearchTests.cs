@@ -1,8 +1,8 @@
-using GossipCluster.Core.Data.Redis;
-using GossipCluster.Core.Data.Redis.Geo;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
+using GossipCluster.Redis;
+using GossipCluster.Redis.Geo;
 using static System.FormattableString;
 using static GossipCluster.Core.Tests.TestReplicas;
 

@@ -1,7 +1,0 @@
-using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Types;
-
-namespace GossipCluster.Core.Data.Documents;
-
-/// <summary>A JSON object as compact UTF-8. Members are ordered by the bytes of their names, and numbers keep their text.</summary>
-public sealed record DocumentValue(ReadOnlyMemory<byte> Json) : DataValue(DataType.Document);

@@ -1,4 +1,0 @@
-namespace GossipCluster.Core.Data.Indexes;
-
-/// <summary>Receives an entry of an index, which is valid only during the call, and its share of the memory.</summary>
-internal delegate void EntrySize(ReadOnlySpan<byte> entry, long heapBytes);

@@ -1,0 +1,57 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+
+namespace GossipCluster.Documents.Indexes;
+
+/// <summary>Keeps the indexes of one replica in step with its keys.</summary>
+internal sealed class ReplicaIndexes(DurableState durable) : IDerivedData
+{
+    private ReplicaIndex[] _all = [];
+
+    public long Bytes
+    {
+        get
+        {
+            var bytes = 0L;
+            foreach (var index in _all) bytes += index.Bytes;
+            return bytes;
+        }
+    }
+
+    public static ReplicaIndex[] Of(DurableState durable) => durable.Derived.Find<ReplicaIndexes>()?._all ?? [];
+
+    /// <summary>Replaces the indexes of a replica.</summary>
+    public static void Declare(DurableState durable, ReplicaIndex[] indexes)
+    {
+        if (durable.Derived.Find<ReplicaIndexes>() is { } known) known._all = indexes;
+        else if (indexes.Length > 0) durable.Derived = durable.Derived.With(new ReplicaIndexes(durable) { _all = indexes });
+    }
+
+    public void NoteChange(Key key, ItemTree tree)
+    {
+        ItemTree? before = null;
+        foreach (var index in _all)
+        {
+            if (!index.Follows(key)) continue;
+            before ??= durable.TreeOf(key);
+            index.Update(key, before.Value, tree);
+        }
+    }
+
+    /// <summary>An index stays if items have only got new names. But new names can change which increments a note hides.</summary>
+    public void NoteRewrite(Rewrite rewrite)
+    {
+        var hasOtherValues = rewrite.MayChangeValues;
+        foreach (var index in _all.Where(index => hasOtherValues || index.HasSums)) index.Reset();
+    }
+
+    /// <summary>A declared index stays, however rarely it is used.</summary>
+    public void DropIdle(long now, bool isMemoryShort)
+    {
+    }
+
+    public void Clear()
+    {
+        foreach (var index in _all) index.Reset();
+    }
+}

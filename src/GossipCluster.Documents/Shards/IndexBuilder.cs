@@ -1,0 +1,121 @@
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Documents.Indexes;
+
+namespace GossipCluster.Documents.Shards;
+
+/// <summary>Gives each replica the indexes that the bucket types declare, and builds them in slices, one after another.</summary>
+internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, SlicedWork work) : ShardPart
+{
+    private readonly IndexRules _rules = IndexRules.In(shard.Options.Replica);
+
+    // Declared while this node was running, and not built yet.
+    private readonly HashSet<IndexDefinition> _new = [];
+    private bool _isRunning;
+
+    // The last report of the heap, and what was built since.
+    private MemoryUse _reported;
+    private long _unreportedBytes;
+
+    private long UnreportedBytes => _reported == shard.Memory ? _unreportedBytes : 0;
+
+    /// <summary>A new index must leave room for the writes of clients. One that queries already rely on may take more.</summary>
+    public bool HasRoomFor(IndexDefinition index)
+    {
+        var memory = shard.Memory with { UsedBytes = shard.Memory.UsedBytes + UnreportedBytes };
+        return _new.Contains(index) ? memory.UsedBytes < memory.WritableBytes - (memory.LimitBytes / 20) : !memory.IsFull;
+    }
+
+    /// <summary>Returns an index, which may not be built yet; null if this node does not know it.</summary>
+    public ReplicaIndex? Find(HostedReplica hosted, IndexDefinition definition)
+    {
+        if (Existing(hosted, definition) is { IsBuilt: true } built) return built;
+
+        Declare(hosted);
+        Start();
+        return Existing(hosted, definition);
+    }
+
+    public override void ViewChanged(ShardView before)
+    {
+        if (before.Indexes.SequenceEqual(shard.View.Indexes)) return;
+
+        if (before.HasRing) _new.UnionWith(shard.View.Indexes.Except(before.Indexes));
+        DeclareAll();
+    }
+
+    public override void Durable(HostedReplica hosted, Batch batch)
+    {
+        // A transfer or an id compaction may have reset the indexes.
+        if (batch.IsAlone && ReplicaIndexes.Of(hosted.Replica.Durable).Length > 0) Start();
+    }
+
+    public override void Check()
+    {
+        if (!shard.View.Indexes.IsEmpty) DeclareAll();
+    }
+
+    public override ShardCounts AddTo(ShardCounts counts)
+    {
+        var all = replicas.All.SelectMany(hosted => ReplicaIndexes.Of(hosted.Replica.Durable)).ToList();
+        return counts with { IndexEntries = all.Sum(index => index.Entries.Count), IndexesUnbuilt = all.Count(index => !index.IsBuilt) };
+    }
+
+    private static ReplicaIndex? Existing(HostedReplica hosted, IndexDefinition definition)
+    {
+        foreach (var index in ReplicaIndexes.Of(hosted.Replica.Durable))
+        {
+            if (index.Definition == definition) return index;
+        }
+
+        return null;
+    }
+
+    private void DeclareAll()
+    {
+        foreach (var hosted in replicas.All) Declare(hosted);
+        Start();
+    }
+
+    private void Declare(HostedReplica hosted) => ReplicaIndexes.Declare(hosted.Replica.Durable,
+    [
+        .. from definition in shard.View.Indexes
+           where definition.N == hosted.Address.N
+           select Existing(hosted, definition) ?? new ReplicaIndex(definition, hosted.Replica.Table, _rules),
+    ]);
+
+    private void Start()
+    {
+        if (_isRunning) return;
+        _isRunning = true;
+        work.StartBackground(BuildAll);
+    }
+
+    private async Sliced BuildAll(Slicer slicer)
+    {
+        while (replicas.All.FirstOrDefault(hosted => Unbuilt(hosted) is not null) is { } next)
+        {
+            while (Unbuilt(next) is { } index)
+            {
+                var visited = BuildStep(next, index);
+                await slicer.Visit(visited);
+            }
+        }
+
+        _new.RemoveWhere(index => replicas.All.All(hosted => Existing(hosted, index) is not { IsBuilt: false }));
+        _isRunning = false;
+    }
+
+    private long BuildStep(HostedReplica hosted, ReplicaIndex index)
+    {
+        var bytesBefore = index.Bytes;
+        var visited = index.BuildStep(hosted.Replica.Durable.Keys);
+        _unreportedBytes = UnreportedBytes + index.Bytes - bytesBefore;
+        _reported = shard.Memory;
+        return visited;
+    }
+
+    private ReplicaIndex? Unbuilt(HostedReplica hosted) =>
+        Array.Find(ReplicaIndexes.Of(hosted.Replica.Durable), index => !index.IsBuilt && HasRoomFor(index.Definition));
+}

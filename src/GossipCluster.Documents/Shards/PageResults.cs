@@ -1,0 +1,52 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Documents.Queries;
+
+namespace GossipCluster.Documents.Shards;
+
+/// <summary>Merges the rows of all sources. A page ends no later than the least position that a source has reached.</summary>
+internal sealed class PageResults : SearchResults
+{
+    private readonly Query _query;
+    private readonly List<SearchSource> _sources;
+    private readonly IComparer<byte[]> _order;
+    private readonly PageMatches _matches;
+
+    // A write can move a key to a later position between two searches.
+    private readonly HashSet<Key> _seen = [];
+
+    public PageResults(Query query, List<SearchSource> sources)
+    {
+        _query = query;
+        _sources = sources;
+        _order = query.Plan!.Path.Order;
+        _matches = new PageMatches(query, _order);
+        foreach (var source in sources) source.Reached = query.After;
+    }
+
+    public override List<SearchSource> NextSources() => _sources.FindAll(MayHaveMore);
+
+    public override void Add(IReadOnlyList<FoundRow> rows)
+    {
+        foreach (var row in rows)
+        {
+            if (_seen.Add(row.Key)) _matches.Add(row.Position, QueryMatch.Of(row), row.Bytes);
+        }
+    }
+
+    public override void AddRead(FoundRow row, Total total)
+    {
+        if (_query.After is null || _order.Compare(row.Position, _query.After) > 0) Add([row]);
+    }
+
+    public override QueryReply.Page? TryFinish(bool isLate)
+    {
+        var open = NextSources();
+        if (open.Count == 0) return PageUpTo(_matches.HasMore || _sources.Exists(source => !source.HasEnded) ? _matches.End : null);
+        return isLate && open.TrueForAll(source => source.HasBegun) ? PageUpTo(open.Select(source => source.Reached!).Min(_order)) : null;
+    }
+
+    private bool MayHaveMore(SearchSource source) =>
+        !source.HasBegun || (source.Reached is { } reached && (_matches.End is not { } end || _order.Compare(reached, end) < 0));
+
+    private QueryReply.Page PageUpTo(byte[]? end) => new(_matches.UpTo(end), end is null ? null : QueryCursor.Of(_query, end));
+}

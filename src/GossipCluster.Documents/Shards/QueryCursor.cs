@@ -1,0 +1,40 @@
+using System.Buffers.Text;
+using System.IO.Hashing;
+using System.Text;
+using GossipCluster.Documents.Indexes;
+
+namespace GossipCluster.Documents.Shards;
+
+/// <summary>The text with which a client asks any node for the next page: a checksum, and the position where a page has ended.</summary>
+/// <remarks>
+/// The checksum covers bucket, index, order, and the values of fixed members. It leaves out the bounds of ranges, which clients often
+/// compute from the time.
+/// </remarks>
+public static class QueryCursor
+{
+    private const int ChecksumBytes = 4;
+
+    /// <summary>Returns the query for the page after a cursor; null if the cursor is damaged or belongs to another query.</summary>
+    public static Query? Resume(Query query, string cursor)
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        if (!Base64Url.IsValid(cursor, out var length) || length - ChecksumBytes is <= 0 or >= IndexPosition.BytesMax) return null;
+
+        var bytes = new byte[length];
+        if (Base64Url.DecodeFromChars(cursor, bytes, out _, out _) != System.Buffers.OperationStatus.Done) return null;
+        var position = bytes[ChecksumBytes..];
+        return Of(query, position) == cursor ? query with { After = position } : null;
+    }
+
+    internal static string Of(Query query, byte[] position)
+    {
+        var path = query.Plan?.Path;
+        var seed = (path?.IsDescending ?? query.IsDescending) ? 1 : 0;
+        if (query.Filter?.Times != TimeOrder.ByText) seed += 2;
+        if (query.Plan is { IsTotal: true }) seed += 4;
+        seed += 8 * (path?.FixedCount ?? 0);
+
+        byte[] covered = [.. query.Bucket.BucketPrefix, .. Encoding.UTF8.GetBytes(query.Index), .. path?.FixedValues ?? [], .. position];
+        return Base64Url.EncodeToString([.. XxHash32.Hash(covered, seed), .. position]);
+    }
+}

@@ -1,0 +1,61 @@
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Documents.Queries;
+
+namespace GossipCluster.Documents.Shards;
+
+/// <summary>A search of some partitions on the node that a survey has chosen for them.</summary>
+internal sealed record SearchOrder(NodeName Node, ReplicaAddress Address, SearchRequest Request);
+
+/// <summary>Sends the searches of this shard's partitions to their nodes, and waits for the results.</summary>
+internal sealed class Searches(ShardContext shard) : ShardPart, IHasRequests
+{
+    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(100);
+
+    private readonly Dictionary<ulong, RunningSearch> _running = [];
+
+    public override bool IsBusy => _running.Count > 0;
+
+    public int RequestCount => _running.Count;
+
+    /// <summary>The result is <see cref="Findings.NotReady"/> if the node does not answer in time.</summary>
+    public void Begin(IReply<Findings> client, SearchOrder order, TimeSpan timeout)
+    {
+        var request = order.Request with { Call = shard.NextNumber(), Time = timeout / 2 };
+        var search = new RunningSearch(client, order with { Request = request }, shard.Now + timeout);
+        _running.Add(request.Call, search);
+        Ask(search);
+    }
+
+    public override void AddRoutes(Routes routes) => routes.On<SearchReply>((_, reply) => End(reply.Call, reply.Findings));
+
+    public override void Tick()
+    {
+        foreach (var (call, search) in _running.ToArray())
+        {
+            var isAway = search.Order.Node != shard.Self && !shard.Reaches(search.Order.Node);
+            if (isAway || shard.Now >= search.EndsAt) End(call, Findings.NotReady);
+            else if (shard.Now >= search.AskAt) Ask(search);
+        }
+    }
+
+    private void Ask(RunningSearch search)
+    {
+        search.AskAt = shard.Now + LatencyEstimate.Doubled(AskAgainAfter, search.TimesAsked);
+        search.TimesAsked++;
+        shard.Send(search.Order.Node, search.Order.Address, search.Order.Request);
+    }
+
+    private void End(ulong call, Findings findings)
+    {
+        if (_running.Remove(call, out var search)) search.Client.Send(findings);
+    }
+
+    private sealed record RunningSearch(IReply<Findings> Client, SearchOrder Order, TimeSpan EndsAt)
+    {
+        public TimeSpan AskAt { get; set; }
+
+        public int TimesAsked { get; set; }
+    }
+}

@@ -1,0 +1,160 @@
+using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
+using GossipCluster.Core.Shards.Requests;
+using GossipCluster.Documents.Data;
+using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
+
+namespace GossipCluster.Documents.Shards;
+
+/// <summary>Answers a query of a plain bucket from one replica of each partition (docs/design.md#0088).</summary>
+/// <remarks>
+/// <code>
+///   survey the clocks --> read the named keys --> search the greatest replicas --> answer
+///                                                   ^                       |
+///                                                   +--- some have more ----+
+/// </code>
+/// The replica with the greatest clock has all that a read quorum has, except for the keys that the others have named.
+/// </remarks>
+internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrategy
+{
+    private readonly Queue<(Key Key, int Bytes)> _named = [];
+    private readonly List<Key> _reading = [];
+
+    // The positions of the matches whose values were too large to be sent in vain.
+    private readonly Dictionary<Key, byte[]> _large = [];
+    private List<SearchSource> _searching = [];
+    private SearchResults? _results;
+    private QueryReply.Page? _page;
+    private QueryReply? _failure;
+    private QueryCost _cost;
+    private bool _isPartial;
+
+    public override QueryCost Cost => _cost;
+
+    private IEnumerable<Key> UnreadKeys => _page!.Matches.Select(match => match.Key).Where(_large.ContainsKey);
+
+    public override QueryStep Next(TimeSpan elapsed)
+    {
+        var left = query.Timeout - elapsed;
+        if (_failure is not null) return new QueryStep.Answer(_failure);
+        if (_named.Count == 0) _page ??= _results?.TryFinish(isLate: elapsed >= query.Timeout / 2);
+        if (_page is not null && !UnreadKeys.Any()) return new QueryStep.Answer(_page with { IsPartial = _isPartial });
+        if (left <= TimeSpan.Zero) return new QueryStep.Answer(QueryFailures.TimedOut);
+        if (_results is null) return Survey(left);
+        if (_page is not null) return ReadOf(UnreadKeys, left);
+        if (_named.Count > 0) return ReadOf(TakeNamed(), left);
+
+        // If a node stays silent, there is time to begin again without it.
+        _searching = _results.NextSources();
+        return new QueryStep.Search(_searching.ConvertAll(OrderFor), left / 2);
+    }
+
+    public override void Scanned(IEnumerable<ScanResult> ofShards)
+    {
+        List<SearchSource> sources = [];
+        Ring? ring = null;
+        foreach (var survey in ofShards)
+        {
+            _failure ??= survey.Failure;
+            _isPartial |= survey.IsPartial;
+            ring = survey.Ring;
+
+            var named = survey.Unplaced.Select(one => (Key: IndexPosition.KeyOf(one.Key, query.Bucket), Bytes: one.Value)).ToList();
+            foreach (var candidate in named.Where(one => plan.AllowsKey(one.Key.NameBytes))) _named.Enqueue(candidate);
+
+            var skipped = named.ConvertAll(one => one.Key);
+            sources.AddRange(survey.Greatest.Select(group => new SearchSource(group.Key.Node, group.Value, skipped)));
+        }
+
+        if (_failure is null) _results = plan.IsTotal ? new TotalResults(query, sources, ring!) : new PageResults(query, sources);
+    }
+
+    public override void Read(IReadOnlyList<ReadReply> replies)
+    {
+        _cost = _cost.Plus(new QueryCost(Entries: 0, replies.Count));
+        foreach (var (key, reply) in _reading.Zip(replies))
+        {
+            var json = reply is ReadReply.Found { Value: DocumentValue document } ? document.Json : default;
+            if (reply is not (ReadReply.NotFound or ReadReply.Found)) _failure = new QueryReply.ReadFailed(reply);
+            else if (_page is null) Place(key, json);
+            else Fill(key, json);
+        }
+    }
+
+    public override void Searched(IReadOnlyList<Findings> results)
+    {
+        foreach (var (source, findings) in _searching.Zip(results))
+        {
+            _cost = _cost.Plus(findings.Cost);
+            _failure ??= QueryFailures.Of(findings, plan);
+            source.Note(findings);
+            _results!.Add(findings.Rows);
+            foreach (var row in findings.Rows.Where(row => row.Bytes > row.Json.Length)) _large.TryAdd(row.Key, row.Position);
+        }
+    }
+
+    private QueryStep.Scan Survey(TimeSpan left)
+    {
+        var nothing = new IndexSelection(query.Bucket, plan.Path.Shape.Name, new PositionRange([], [], IsDescending: false), Limit: 1);
+        return new QueryStep.Scan(nothing, query.Quorum, query.NeedsMajority, left)
+        {
+            IsSurvey = true,
+            WaitsForSync = query.Filter is null,
+        };
+    }
+
+    private IEnumerable<Key> TakeNamed()
+    {
+        var bytes = 0L;
+        for (var count = 0; count < ParallelReadsMax && bytes < query.BytesMax && _named.TryDequeue(out var named); count++)
+        {
+            bytes += named.Bytes;
+            yield return named.Key;
+        }
+    }
+
+    private QueryStep.Read ReadOf(IEnumerable<Key> keys, TimeSpan left)
+    {
+        _reading.Clear();
+        _reading.AddRange(keys);
+        return new QueryStep.Read(_reading.ConvertAll(key => new ReadCommand(key, query.Quorum) { Timeout = left }));
+    }
+
+    /// <summary>Gives a match of the page its large value. It leaves the page if a write has moved it since the search.</summary>
+    private void Fill(Key key, ReadOnlyMemory<byte> json)
+    {
+        _large.Remove(key, out var position);
+        var matches = _page!.Matches.ToList();
+        var place = matches.FindIndex(match => match.Key == key && match.Value is null);
+        if (place < 0) return;
+
+        if (position.AsSpan().SequenceEqual(plan.PositionOf(key.NameBytes, json))) matches[place] = new(key, new DocumentValue(json));
+        else matches.RemoveAt(place);
+        _page = _page with { Matches = matches };
+    }
+
+    private void Place(Key key, ReadOnlyMemory<byte> json)
+    {
+        if (plan.PositionOf(key.NameBytes, json) is not { } position) return;
+
+        if (plan.TotalOf(json) is { } total) _results!.AddRead(new FoundRow(position, key, query.ReturnsValues ? json : default), total);
+        else _failure = QueryFailures.NotANumber(key, plan);
+    }
+
+    /// <summary>Keys spread evenly over the partitions. So a source gets a little more than its share of the page.</summary>
+    private SearchOrder OrderFor(SearchSource source)
+    {
+        var share = (double)source.Partitions.Count / _searching.Sum(other => other.Partitions.Count);
+        var expected = query.Limit * share;
+        var task = query.TaskAfter(source.Reached) with
+        {
+            Limit = Math.Min(query.Limit, (int)(expected + (2 * Math.Sqrt(expected)) + 1)),
+            BytesMax = Math.Max(1, (int)(query.BytesMax * share)),
+        };
+        var address = new ReplicaAddress(query.Quorum.N, source.Partitions[0].Partition);
+        return new SearchOrder(source.Node, address, new SearchRequest(Call: 0, task, source.Partitions, source.Skipped));
+    }
+}
