@@ -20,6 +20,7 @@ WORKDIR /source
 # Restore packages first, so that this layer is cached while only code changes.
 COPY .editorconfig global.json Directory.Build.props Directory.Packages.props ./
 COPY src/GossipCluster.Core/GossipCluster.Core.csproj src/GossipCluster.Core/packages.lock.json src/GossipCluster.Core/
+COPY src/GossipCluster.Json/GossipCluster.Json.csproj src/GossipCluster.Json/packages.lock.json src/GossipCluster.Json/
 COPY src/GossipCluster.Documents/GossipCluster.Documents.csproj src/GossipCluster.Documents/packages.lock.json src/GossipCluster.Documents/
 COPY src/GossipCluster.Redis/GossipCluster.Redis.csproj src/GossipCluster.Redis/packages.lock.json src/GossipCluster.Redis/
 COPY src/GossipCluster.Actors/GossipCluster.Actors.csproj src/GossipCluster.Actors/packages.lock.json src/GossipCluster.Actors/

@@ -1,11 +1,12 @@
 using System.Text;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Core.Tests;
 
 /// <summary>Shows values and operations as text, to compare and to read them.</summary>
-internal static class Show
+internal static partial class Show
 {
     public static string Of(DataValue? value) => value switch
     {
@@ -14,11 +15,10 @@ internal static class Show
         DataValue.Elements elements => "[" + string.Join(',', elements.Items.Select(item => Hex(item))) + "]",
         DataValue.Register register => string.Join('|', register.Versions.Select(version => Version(version.Timestamp, version.Value))),
         DataValue.Scores scores => Scores(scores.Members),
-        DocumentValue document => Encoding.UTF8.GetString(document.Json.Span),
         DataValue.Flag flag => flag.Enabled ? "true" : "false",
         DataValue.Hll hll => $"~{hll.Estimate}",
         DataValue.Map map => "{" + string.Join(' ', map.Fields.Select(field => $"{field.Key}={Of(field.Value)}")) + "}",
-        _ => throw new System.Diagnostics.UnreachableException(value.GetType().Name),
+        _ => OfFeature(value),
     };
 
     public static string Of(Operation operation) => operation switch
@@ -33,9 +33,8 @@ internal static class Show
             + "} remove {" + string.Join(' ', map.Remove) + "}",
         Operation.UpdateList list => $"prepend {List(list.Prepend)} append {List(list.Append)} remove {List(list.Remove)}",
         Operation.UpdateSortedSet sorted => $"{(sorted.IsIncrement ? "increment" : "add")} {Scores(sorted.Add)} remove {List(sorted.Remove)}",
-        EditDocument edit => Of(edit.Root),
         Operation.Delete => "delete",
-        _ => throw new System.Diagnostics.UnreachableException(operation.GetType().Name),
+        _ => OfFeature(operation),
     };
 
     public static string Version(long timestamp, ReadOnlyMemory<byte> value) => $"{Hex(value)}@{timestamp}";
@@ -43,16 +42,19 @@ internal static class Show
     /// <summary>Hexadecimal text, which sorts in the order of the bytes.</summary>
     public static string Hex(ReadOnlyMemory<byte> bytes) => Convert.ToHexStringLower(bytes.Span);
 
+    public static string Value(this Replica replica, Key key) => Of(replica.Read(key));
+
     public static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
 
-    private static string Of(DocumentStep step) => step switch
+    private static string OfFeature(object shown)
     {
-        DocumentStep.Set set => Encoding.UTF8.GetString(set.Json.Span),
-        DocumentStep.OnMembers inner => $"{step.GetType().Name}({string.Join(' ', inner.Members.Select(Of))})",
-        _ => step.GetType().Name,
-    };
+        string? text = null;
+        OfDocument(shown, ref text);
+        return text ?? throw new System.Diagnostics.UnreachableException(shown.GetType().Name);
+    }
 
-    private static string Of(MemberStep member) => $"{Encoding.UTF8.GetString(member.Name.Span)}={Of(member.Step)}";
+    /// <summary>Only projects with documents have its body.</summary>
+    static partial void OfDocument(object shown, ref string? text);
 
     private static string Scores(IEnumerable<ScoredMember> members) => "[" + string.Join(',', members.Select(member => $"{Hex(member.Name)}={member.Score}")) + "]";
 

@@ -53,8 +53,6 @@ internal static class TestReplicas
         }
     }
 
-    public static string Value(this Replica replica, Key key) => Show.Of(replica.Read(key));
-
     /// <summary>Sends everything that is missing, in any form. Returns how often each form was used.</summary>
     public static (int Deltas, int KeyStates, int Transfers) Sync(Replica to, Replica from, int bytesMax = 10_000, Action<IReadOnlyList<Record>>? onCommit = null)
     {

@@ -87,7 +87,7 @@ public sealed class OfflineCopyTests : DeviceTest
 
     [Fact]
     public void The_package_uses_no_assembly_but_the_client() => Assert.Equal(
-        ["GossipCluster.Client"],
+        ["GossipCluster.Client", "GossipCluster.Json"],
         typeof(OfflineCopy).Assembly.GetReferencedAssemblies().Select(used => used.Name!)
             .Where(name => !name.StartsWith("System", StringComparison.Ordinal)).Order());
 }

@@ -102,7 +102,7 @@ public sealed class MutantTests(ITestOutputHelper output)
         foreach (var mutant in Enum.GetValues<Mutant>().Where(mutant => only is null || only.Contains(mutant.ToString())))
         {
             var reasons = new ConcurrentDictionary<string, (int Count, int Seed)>(StringComparer.Ordinal);
-            Parallel.For(0, 400, LowPriority.OneThreadPerCore, seed =>
+            Parallel.For(0, 400, Seeds.OneThreadPerCore, seed =>
             {
                 if (Simulation.BrokenBy(SimPlan.Of(seed, mutant)) is { } broken) reasons.AddOrUpdate(Wordless(broken), (1, seed), (_, entry) => (entry.Count + 1, seed));
             });

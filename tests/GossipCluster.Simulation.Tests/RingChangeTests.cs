@@ -10,7 +10,7 @@ public sealed class RingChangeTests
     public void Reads_include_all_acknowledged_writes_while_the_ring_changes_and_nodes_are_slow()
     {
         var missed = new ConcurrentBag<string>();
-        Parallel.For(0, Seeds.AreLong ? 200 : LongTests.Cases(20), LowPriority.OneThreadPerCore, seed =>
+        Parallel.For(0, Seeds.AreLong ? 200 : LongTests.Cases(20), Seeds.OneThreadPerCore, seed =>
         {
             var run = new RingChangeRun(seed);
             run.Run();

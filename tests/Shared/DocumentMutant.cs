@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Documents.Data;
+using GossipCluster.Json;
 
 namespace GossipCluster.Core.Data.Types;
 
@@ -81,15 +82,15 @@ internal sealed class BrokenDocumentRules(DocumentMutant mutant) : DocumentRules
         new DocumentWriter(stager).AddMarker(itemCount: 0, isDefault: false, owners: []);
 
     private static bool Differs(MemberStep member, KeyCursor cursor) => member.Step is not DocumentStep.Set set
-        || !DocumentText.AreEqual(set.Json, DocumentText.PartOf(JsonOf(cursor), member.Name.Span));
+        || !JsonText.AreEqual(set.Json, JsonText.PartOf(JsonOf(cursor), member.Name.Span));
 
     private static ReadOnlyMemory<byte> JsonOf(KeyCursor cursor) =>
         (cursor.ReadValue(Slicer.Unlimited).GetResult() as DocumentValue)?.Json ?? default;
 
     private static DocumentStep AsAddition(DocumentStep step) => step switch
     {
-        DocumentStep.Set set when DocumentText.IntegerOf(set.Json.Span) is { } number => new DocumentStep.Increment(number),
-        DocumentStep.Set set when DocumentText.IsArray(set.Json.Span) => new DocumentStep.Append([set.Json[1..^1]]),
+        DocumentStep.Set set when JsonText.IntegerOf(set.Json.Span) is { } number => new DocumentStep.Increment(number),
+        DocumentStep.Set set when JsonText.IsArray(set.Json.Span) => new DocumentStep.Append([set.Json[1..^1]]),
         _ => step,
     };
 }

@@ -1,5 +1,5 @@
 using System.Linq.Expressions;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 

@@ -1,5 +1,5 @@
 using System.Linq.Expressions;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 
 #pragma warning disable RS0026 // The type of the member decides between the increments.
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Client.Differences;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 

@@ -4,7 +4,8 @@ using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 
@@ -44,8 +45,7 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, Doc
             + "The parts of a value that a converter writes cannot be named.", nameof(member));
     }
 
-    public static string PointerTo(string parent, string name) =>
-        $"{parent}/{name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal)}";
+    public static string PointerTo(string parent, string name) => $"{parent}/{JsonPointer.Escape(name)}";
 
     /// <summary>Evaluates a part of an expression that does not depend on the document.</summary>
     public static object? ValueOf(Expression value) =>

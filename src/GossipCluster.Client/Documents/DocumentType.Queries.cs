@@ -1,6 +1,6 @@
 using System.Linq.Expressions;
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Client.Queries;
 
 #pragma warning disable RS0026 // The type argument decides between these methods and those of the base class.

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GossipCluster.Client.Differences;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 
@@ -65,7 +66,7 @@ internal sealed class EditChecks(EditMode mode)
     }
 
     private static JsonElement ValueAt(string pointer, JsonElement document) =>
-        pointer.Split('/').Skip(1).Aggregate(document, (value, name) => value.Member(EditPointer.Unescape(name)));
+        pointer.Split('/').Skip(1).Aggregate(document, (value, name) => value.Member(JsonPointer.Unescape(name)));
 
     private List<Check> Choose(EditPlan plan, int attempt)
     {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 

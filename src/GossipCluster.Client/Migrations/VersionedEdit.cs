@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Linq.Expressions;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Json;
 
 namespace GossipCluster.Client;
 
@@ -40,7 +41,7 @@ internal sealed class VersionedEdit<T>(DocumentJson json, LambdaExpression versi
 
     private static string NameOf(LambdaExpression version, DocumentJson json) =>
         DocumentMember.Of(version, json).Pointer.Split('/') is [_, var token]
-            ? token.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal)
+            ? JsonPointer.Unescape(token)
             : throw new ArgumentException($"'{version}' is nested. The version must be a member of {typeof(T).Name}.", nameof(version));
 
     private bool IsOfOtherSubclass(JsonObject stored, string place) =>

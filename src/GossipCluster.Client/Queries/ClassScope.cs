@@ -30,10 +30,10 @@ internal sealed class ClassScope(Type type, DocumentJson json)
     private Discriminator? Selector =>
         field ??= _discriminator is not null && IsKnownByKey ? _discriminator with { MayBeMissing = true } : _discriminator;
 
-    public Condition ToCondition()
+    public Clause ToCondition()
     {
-        var keys = KeyPrefix.Length == 0 ? Condition.True : new Condition.Prefix(Subject.Key, KeyPrefix);
-        return Selector is { } selector ? Condition.AllOf(keys, selector.At(string.Empty)) : keys;
+        var keys = KeyPrefix.Length == 0 ? Clause.True : new Clause.Prefix(Subject.Key, KeyPrefix);
+        return Selector is { } selector ? Clause.AllOf(keys, selector.At(string.Empty)) : keys;
     }
 
     /// <summary>True if a query of the class would find the document.</summary>

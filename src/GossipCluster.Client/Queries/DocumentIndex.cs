@@ -64,7 +64,7 @@ public sealed class DocumentIndex<T>
     internal string NameIn(DocumentJson json)
     {
         var parts = _parts.ConvertAll(part => new SortPart(SubjectOf(part.Member!, json), part.Descends));
-        var where = Condition.AllOf(new ClassScope(typeof(T), json).ToCondition(), PredicateReader.ReadAll(_predicates, json, used: []));
+        var where = Clause.AllOf(new ClassScope(typeof(T), json).ToCondition(), PredicateReader.ReadAll(_predicates, json, used: []));
         return QuerySyntax.IndexName(parts, _isUnique, where);
     }
 

@@ -26,9 +26,9 @@ internal static class IndexAdvice
     }
 
     /// <summary>The condition of one nested member also has alternatives, but those test its parents.</summary>
-    private static bool HasAlternatives(Condition condition, IReadOnlyList<QueryMember> used)
+    private static bool HasAlternatives(Clause condition, IReadOnlyList<QueryMember> used)
     {
-        if (condition is Condition.And all) return Array.Exists(all.Parts, part => HasAlternatives(part, used));
+        if (condition is Clause.And all) return Array.Exists(all.Parts, part => HasAlternatives(part, used));
 
         var tested = condition.Tests().Select(test => test.Subject.Pointer);
         var named = used.Select(member => (member.Collection ?? member).Subject.Pointer);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Client.Queries;
 
@@ -22,7 +23,7 @@ internal static class QuerySyntax
         return request;
     }
 
-    public static string IndexName(IReadOnlyList<SortPart> parts, bool isUnique, Condition where)
+    public static string IndexName(IReadOnlyList<SortPart> parts, bool isUnique, Clause where)
     {
         if (parts is [{ Descends: false } only] && !isUnique && where.IsTrue) return NameOf(only.Subject);
 
@@ -33,7 +34,7 @@ internal static class QuerySyntax
     public static string TextOf(SortPart part)
     {
         var (pointer, ignoresCase) = part.Subject;
-        var spelled = pointer.Length == 0 || pointer.AsSpan().ContainsAny(",()\" ") ? $"\"{JsonEncodedText.Encode(pointer)}\"" : pointer;
+        var spelled = pointer.Length == 0 ? "\"\"" : PartReader.Spell(pointer);
         var operand = ignoresCase ? $"lower({spelled})" : spelled;
         return part.Descends ? $"desc({operand})" : operand;
     }
@@ -42,34 +43,34 @@ internal static class QuerySyntax
 
     private static string NameOf(Subject subject) => subject.IgnoresCase ? TextOf(new SortPart(subject, Descends: false)) : subject.Pointer;
 
-    private static JsonObject JsonOf(Condition condition) => condition switch
+    private static JsonObject JsonOf(Clause condition) => condition switch
     {
         { IsTrue: true } => [],
 
         // A node proposes an index for the first range. A test such as "is not null" would narrow least.
-        Condition.And all => Pair("and", new JsonArray([.. all.Parts.OrderBy(part => part is Condition.Not).Select(JsonOf)])),
-        Condition.Or any => Pair("or", new JsonArray([.. AlternativesOf(any).Select(JsonOf)])),
-        Condition.Not not => Pair("not", JsonOf(not.Inner)),
-        Condition.Test test => Pair(NameOf(test.Subject), OperatorOf(test)),
+        Clause.And all => Pair("and", new JsonArray([.. all.Parts.OrderBy(part => part is Clause.Not).Select(JsonOf)])),
+        Clause.Or any => Pair("or", new JsonArray([.. AlternativesOf(any).Select(JsonOf)])),
+        Clause.Not not => Pair("not", JsonOf(not.Inner)),
+        Clause.Test test => Pair(NameOf(test.Subject), OperatorOf(test)),
         _ => throw new UnreachableException(condition.GetType().Name),
     };
 
     /// <summary>The tests of one member get an "or" of their own, which a node compares with a partial index as one set.</summary>
-    private static IEnumerable<Condition> AlternativesOf(Condition.Or any)
+    private static IEnumerable<Clause> AlternativesOf(Clause.Or any)
     {
-        var groups = any.Parts.GroupBy(part => (part as Condition.Test)?.Subject).ToList();
-        return groups.SelectMany(group => groups.Count == 1 || group.Key is null ? group.ToArray() : [Condition.AnyOf(group)]);
+        var groups = any.Parts.GroupBy(part => (part as Clause.Test)?.Subject).ToList();
+        return groups.SelectMany(group => groups.Count == 1 || group.Key is null ? group.ToArray() : [Clause.AnyOf(group)]);
     }
 
-    private static JsonNode? OperatorOf(Condition.Test test) => test switch
+    private static JsonNode? OperatorOf(Clause.Test test) => test switch
     {
-        Condition.In { Values: [var only] } => NodeOf(only),
-        Condition.In list => Pair("in", new JsonArray([.. list.Values.Select(NodeOf)])),
-        Condition.Bound { Side.IsAbove: true } low => Pair(low.Side.IncludesBound ? "from" : "above", NodeOf(low.Value)),
-        Condition.Bound high => Pair(high.Side.IncludesBound ? "to" : "below", NodeOf(high.Value)),
-        Condition.Prefix prefix => Pair("prefix", prefix.Text),
-        Condition.Missing => Pair("missing", true),
-        Condition.SomeElement some => Pair("any", JsonOf(some.Inner)),
+        Clause.In { Values: [var only] } => NodeOf(only),
+        Clause.In list => Pair("in", new JsonArray([.. list.Values.Select(NodeOf)])),
+        Clause.Bound { Side.IsAbove: true } low => Pair(low.Side.IncludesBound ? "from" : "above", NodeOf(low.Value)),
+        Clause.Bound high => Pair(high.Side.IncludesBound ? "to" : "below", NodeOf(high.Value)),
+        Clause.Prefix prefix => Pair("prefix", prefix.Text),
+        Clause.Missing => Pair("missing", true),
+        Clause.SomeElement some => Pair("any", JsonOf(some.Inner)),
         _ => throw new UnreachableException(test.GetType().Name),
     };
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Json;
 
 namespace GossipCluster.Commands.Data;
 
@@ -40,7 +41,7 @@ internal static class DocumentText
         var found = document;
         foreach (var part in (pointer.StartsWith('/') ? pointer[1..] : pointer).Split('/'))
         {
-            var name = part.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal);
+            var name = JsonPointer.Unescape(part);
             if (Child(found, name) is not { } child) return null;
             found = child;
         }

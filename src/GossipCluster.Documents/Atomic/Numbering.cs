@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Data;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Atomic;
 
@@ -49,14 +50,14 @@ public sealed record Numbering(string Counter, string Into) : KeyNumbering(Count
     {
         var counter = bucket.Key.AtomicSibling(Encoding.UTF8.GetBytes(Counter));
         var counted = await bucket.ReadDocument(counter, isDrafted: UniqueRules.In(bucket).CountsInDrafts);
-        var last = counted.IsEmpty ? 0 : DocumentText.IntegerOf(DocumentText.PartOf(counted, LastName.Span).Span);
+        var last = counted.IsEmpty ? 0 : JsonText.IntegerOf(JsonText.PartOf(counted, LastName.Span).Span);
         if (last is not (>= 0 and < long.MaxValue)) return (0, NoCounter());
         if (!counted.IsEmpty && Expires(counter, bucket)) return (0, Expiring());
 
         var number = last.Value + 1;
         var document = await bucket.ReadDocument(key);
         bucket.Work += counted.Length + document.Length;
-        var member = Names.Aggregate(document, (json, name) => DocumentText.PartOf(json, name.Span));
+        var member = Names.Aggregate(document, (json, name) => JsonText.PartOf(json, name.Span));
         if (NumberIn(member.Span) is not { } had) return (0, NoNumber());
         if (had != 0 && had != number) return (0, Changed(had, number));
 
@@ -77,10 +78,9 @@ public sealed record Numbering(string Counter, string Into) : KeyNumbering(Count
 
     /// <summary>0 if the member has no number yet. Some serializers write numbers as strings.</summary>
     private static long? NumberIn(ReadOnlySpan<byte> member) =>
-        member.IsEmpty || member.SequenceEqual("null"u8) ? 0 : DocumentText.IntegerOf(member.Trim((byte)'"'));
+        member.IsEmpty || member.SequenceEqual("null"u8) ? 0 : JsonText.IntegerOf(member.Trim((byte)'"'));
 
-    private static ReadOnlyMemory<byte> Unescape(string token) =>
-        Encoding.UTF8.GetBytes(token.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal));
+    private static ReadOnlyMemory<byte> Unescape(string token) => Encoding.UTF8.GetBytes(JsonPointer.Unescape(token));
 
     private static DocumentStep.Set SetTo(long number) => new(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{number}")));
 

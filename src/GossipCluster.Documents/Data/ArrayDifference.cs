@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Json;
 using static GossipCluster.Documents.Data.DocumentStep;
 
 namespace GossipCluster.Documents.Data;
@@ -13,10 +14,10 @@ internal static class ArrayDifference
     /// <summary>Returns the set itself if no element stays, or if the steps could exceed a limit that the set keeps.</summary>
     public static DocumentStep Between(EditedText stored, Set set, int bytesMax)
     {
-        if (!DocumentText.IsArray(set.Json.Span) || set.Json.Length > bytesMax / 4) return set;
+        if (!JsonText.IsArray(set.Json.Span) || set.Json.Length > bytesMax / 4) return set;
 
         var before = new ArrayElements(stored).Visible.ConvertAll(element => element.Value.ToJson());
-        var after = DocumentText.PartsOf(set.Json).ConvertAll(part => part.Text);
+        var after = JsonText.PartsOf(set.Json).ConvertAll(part => part.Text);
         if (Math.Max(before.Count, after.Count) > ElementsMax || before.Sum(text => text.Length) > bytesMax / 4) return set;
 
         var origins = OriginsOf(after, before);
@@ -49,17 +50,17 @@ internal static class ArrayDifference
 
     private static ReadOnlyMemory<byte> IdentityOf(ReadOnlyMemory<byte> element)
     {
-        var id = DocumentText.PartOf(element, "id"u8);
-        if (id.IsEmpty) id = DocumentText.PartOf(element, "Id"u8);
+        var id = JsonText.PartOf(element, "id"u8);
+        if (id.IsEmpty) id = JsonText.PartOf(element, "Id"u8);
         return id.IsEmpty ? element : id;
     }
 
     private static DocumentStep ChangeOf(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {
-        if (!DocumentText.IsObject(before.Span) || !DocumentText.IsObject(after.Span)) return new Set(after);
+        if (!JsonText.IsObject(before.Span) || !JsonText.IsObject(after.Span)) return new Set(after);
 
-        var old = DocumentText.PartsOf(before);
-        var members = DocumentText.PartsOf(after);
+        var old = JsonText.PartsOf(before);
+        var members = JsonText.PartsOf(after);
         var names = members.ConvertAll(member => member.Name);
         if (!names.SequenceEqual(old.Select(member => member.Name), ElementList.ByContent)) return new Set(after);
         if (names.Exists(name => name.Length > OperationLimits.FieldNameBytesMax)) return new Set(after);

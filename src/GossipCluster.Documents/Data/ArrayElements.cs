@@ -1,5 +1,6 @@
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -47,7 +48,7 @@ internal sealed class ArrayElements
     /// <summary>An id is the hash of a text, plus its number among equal ones. So two equal defaults have the same elements.</summary>
     private void AddStored(ReadOnlyMemory<byte> array, bool isHeld)
     {
-        var elements = DocumentText.PartsOf(array);
+        var elements = JsonText.PartsOf(array);
         Dictionary<ulong, uint> counts = new(elements.Count);
         foreach (var (index, (_, text)) in elements.Index())
         {
@@ -60,7 +61,7 @@ internal sealed class ArrayElements
 
     private void AddAppended(ArrayAppend append)
     {
-        foreach (var (index, (_, text)) in DocumentText.PartsOf(append.Text).Index())
+        foreach (var (index, (_, text)) in JsonText.PartsOf(append.Text).Index())
             Add(new TextPart(unchecked(append.FirstId + (uint)index), IsHeld: true), text, append, index);
     }
 

@@ -2,6 +2,7 @@ using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -86,6 +87,5 @@ internal static class DocumentErrors
         return selector.Number == 0 ? $"/~={shown}" : FormattableString.Invariant($"/~={shown}#{selector.Number}");
     }
 
-    private static string TokenOf(ReadOnlySpan<byte> name) =>
-        "/" + Encoding.UTF8.GetString(name).Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);
+    private static string TokenOf(ReadOnlySpan<byte> name) => "/" + JsonPointer.Escape(Encoding.UTF8.GetString(name));
 }

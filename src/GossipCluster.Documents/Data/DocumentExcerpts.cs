@@ -2,6 +2,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Data;
 

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -38,7 +39,7 @@ internal sealed class DocumentGuards(OperationStager stager)
     {
         ExpectationKind.Presence => !found.IsEmpty,
         ExpectationKind.Hash => !found.IsEmpty && SHA256.HashData(found.Span).AsSpan().StartsWith(expected.Json.Span),
-        _ => DocumentText.AreEqual(found, expected.Json),
+        _ => JsonText.AreEqual(found, expected.Json),
     };
 
     /// <summary>The JSON of the member; empty if it is missing. If only its presence matters, any JSON stands for it.</summary>
@@ -59,7 +60,7 @@ internal sealed class DocumentGuards(OperationStager stager)
         }
 
         if (depth < path.Count) _textsByPlace[place] = json;
-        else if (expected.Kind == ExpectationKind.Value && DocumentText.IsArray(json.Span)) _expectedArrays.Add(place);
+        else if (expected.Kind == ExpectationKind.Value && JsonText.IsArray(json.Span)) _expectedArrays.Add(place);
 
         var before = stager.GuardBytes;
         foreach (var token in path.Skip(depth)) json = PartOf(json, token);
@@ -72,13 +73,13 @@ internal sealed class DocumentGuards(OperationStager stager)
         if (ElementSelector.Of(token) is not { } selector)
         {
             _budget.Spend(json.Length);
-            return DocumentText.PartOf(json, token.Span);
+            return JsonText.PartOf(json, token.Span);
         }
 
-        if (!DocumentText.IsArray(json.Span)) return default;
+        if (!JsonText.IsArray(json.Span)) return default;
         if (!_finders.TryGetValue(json, out var finder))
         {
-            finder = new ElementFinder(DocumentText.PartsOf(json).ConvertAll(part => part.Text), _budget);
+            finder = new ElementFinder(JsonText.PartsOf(json).ConvertAll(part => part.Text), _budget);
             _finders.Add(json, finder);
         }
 

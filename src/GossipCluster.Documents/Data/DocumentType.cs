@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Data;
 

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Json;
 using static GossipCluster.Documents.Data.DocumentStep;
 
 namespace GossipCluster.Documents.Data;
@@ -128,7 +129,7 @@ internal static class DocumentValidator
         budget.Spend(pathBytes + text.Length);
         var bytesMax = DocumentType.MemberBytesMax(budget.Limits);
         if (text.Length > bytesMax) return DocumentErrors.LargeText(text.Length, bytesMax);
-        return DocumentText.IsValid(text) ? null : Invalid($"A value is not compact JSON of at most {OperationLimits.DepthMax} levels.");
+        return JsonText.IsValid(text) ? null : Invalid($"A value is not compact JSON of at most {OperationLimits.DepthMax} levels.");
     }
 
     private static OperationError Invalid(string sentence) => new(OperationProblem.BadField, sentence, DataType.Document);

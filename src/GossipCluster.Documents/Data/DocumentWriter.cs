@@ -3,6 +3,7 @@ using System.IO.Hashing;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -51,7 +52,7 @@ internal readonly struct DocumentWriter(OperationStager stager, EditDocument? ed
 
     /// <summary>The size of other texts is checked before the edit runs. That of an object matters only if it becomes one text.</summary>
     public OperationError? RefuseLarge(ReadOnlyMemory<byte> text) =>
-        text.Length > BytesMax && DocumentText.IsObject(text.Span) ? DocumentErrors.LargeText(text.Length, BytesMax) : null;
+        text.Length > BytesMax && JsonText.IsObject(text.Span) ? DocumentErrors.LargeText(text.Length, BytesMax) : null;
 
     public MemberVersion AddVersion(ReadOnlyMemory<byte> text, bool isDefault, IReadOnlyList<Creation> owners)
     {
@@ -114,7 +115,7 @@ internal readonly struct DocumentWriter(OperationStager stager, EditDocument? ed
     /// <summary>Appends to a member that has this <see cref="DocumentMember.BaseAt">base</see>, or is missing.</summary>
     public OperationError? Append(DocumentStep.Append append, MemberVersion? found)
     {
-        if (found is { } version && !DocumentText.IsArray(version.Text.Span)) return DocumentErrors.NoArray(Cursor.Path);
+        if (found is { } version && !JsonText.IsArray(version.Text.Span)) return DocumentErrors.NoArray(Cursor.Path);
 
         byte[] first = [.. Cursor.Path, ItemPath.Element];
         byte[] end = [.. Cursor.Path, ItemPath.Element + 1];

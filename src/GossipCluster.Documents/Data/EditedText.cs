@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Core.Wire;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -23,13 +24,13 @@ internal readonly record struct EditedText(MemberNode? Node, ReadOnlyMemory<byte
     {
         var edits = (PartWithMembers is { } part ? Node![part] : Node)?.MembersByName() ?? [];
         List<(ReadOnlyMemory<byte>, EditedText)> members = [];
-        foreach (var (name, text) in DocumentText.PartsOf(Base!.Value.Text))
+        foreach (var (name, text) in JsonText.PartsOf(Base!.Value.Text))
         {
             edits.Remove(name, out var edit);
             members.Add((name, new EditedText(edit, text)));
         }
 
-        foreach (var added in edits.Values.OrderBy(edit => edit.Name, DocumentText.NameOrder)) members.Add((added.Name, new(added)));
+        foreach (var added in edits.Values.OrderBy(edit => edit.Name, JsonText.NameOrder)) members.Add((added.Name, new(added)));
         return members;
     }
 
@@ -57,7 +58,7 @@ internal readonly record struct EditedText(MemberNode? Node, ReadOnlyMemory<byte
     private void WriteObject(WireWriter json, bool isInArray)
     {
         var members = Members().FindAll(member => member.Value.Base is not null);
-        if (!isInArray) members.Sort((one, other) => DocumentText.NameOrder.Compare(one.Name, other.Name));
+        if (!isInArray) members.Sort((one, other) => JsonText.NameOrder.Compare(one.Name, other.Name));
 
         json.WriteByte((byte)'{');
         var start = json.Length;

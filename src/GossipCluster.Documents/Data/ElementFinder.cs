@@ -2,6 +2,8 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Documents.Data;
 
@@ -39,7 +41,7 @@ internal sealed class ElementFinder(List<ReadOnlyMemory<byte>> elements, ReadBud
         if (json.IsEmpty) return 0;
 
         var hash = 0UL;
-        var reader = DocumentText.ReaderOf(json.Span);
+        var reader = JsonText.ReaderOf(json.Span);
         while (reader.Read()) hash = unchecked(hash + HashOfToken(ref reader));
         return hash;
     }
@@ -58,26 +60,24 @@ internal sealed class ElementFinder(List<ReadOnlyMemory<byte>> elements, ReadBud
         var all = Enumerable.Range(0, elements.Count);
         if (wanted.IsEmpty) return [.. all];
 
-        if (!DocumentText.IsObject(wanted.Span))
-        {
-            _byValue ??= IndexBy(element => element);
-            return [.. WithinBudget(_byValue[HashOf(wanted)]).Where(index => Equal(elements[index], wanted))];
-        }
-
-        var members = DocumentText.PartsOf(wanted);
-        var candidates = members.Select(member => IndexOf(member.Name)[HashOf(member.Text)]).MinBy(indexes => indexes.Count()) ?? all;
-        return [.. WithinBudget(candidates).Where(index => HasMembers(elements[index]))];
-
-        bool HasMembers(ReadOnlyMemory<byte> element) => DocumentText.IsObject(element.Span) && members.TrueForAll(member =>
-            budget.TrySpend(element.Length) && Equal(DocumentText.PartOf(element, member.Name.Span), member.Text));
+        var match = new TextMatch(wanted);
+        Predicate<int> tryRead = bytes => budget.TrySpend(bytes);
+        return [.. WithinBudget(CandidatesFor(match, wanted) ?? all).Where(index => match.Matches(elements[index], tryRead))];
     }
 
-    private bool Equal(ReadOnlyMemory<byte> found, ReadOnlyMemory<byte> wanted) =>
-        budget.TrySpend(wanted.Length) && DocumentText.AreEqual(found, wanted);
+    /// <summary>Null if any element can match.</summary>
+    private IEnumerable<int>? CandidatesFor(TextMatch match, ReadOnlyMemory<byte> wanted)
+    {
+        if (match.Members is { } members)
+            return members.Select(member => IndexOf(member.Name)[HashOf(member.Text)]).MinBy(indexes => indexes.Count());
+
+        _byValue ??= IndexBy(element => element);
+        return _byValue[HashOf(wanted)];
+    }
 
     private ILookup<ulong, int> IndexOf(ReadOnlyMemory<byte> name)
     {
-        if (!_byMember.ContainsKey(name)) _byMember[name] = IndexBy(element => DocumentText.PartOf(element, name.Span));
+        if (!_byMember.ContainsKey(name)) _byMember[name] = IndexBy(element => JsonText.PartOf(element, name.Span));
         return _byMember[name];
     }
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -12,7 +13,7 @@ public readonly record struct ElementSelector(ReadOnlyMemory<byte> Json, int Num
     private const int HeadBytes = 1 + sizeof(int);
 
     /// <summary>True if its JSON and its number are well-formed.</summary>
-    public bool IsValid => Number >= 0 && (Json.IsEmpty || DocumentText.IsValid(Json.Span));
+    public bool IsValid => Number >= 0 && (Json.IsEmpty || JsonText.IsValid(Json.Span));
 
     /// <summary>The selector in a token of a path; null if the token is a name or an index.</summary>
     public static ElementSelector? Of(ReadOnlyMemory<byte> token) => token is { Length: >= HeadBytes, Span: [TokenMark, ..] }

@@ -1,5 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Data;
 
@@ -70,8 +72,8 @@ internal sealed class IndexedItems(IndexedMember member, IndexRules rules) : Mem
     {
         foreach (var name in member.Names.Skip(depth))
         {
-            if (!DocumentText.IsObject(json.Span)) return default;
-            json = DocumentText.PartsOf(json).Find(part => part.Name.Span.SequenceEqual(name)).Text;
+            if (!JsonText.IsObject(json.Span)) return default;
+            json = JsonText.PartsOf(json).Find(part => part.Name.Span.SequenceEqual(name)).Text;
         }
 
         return json;

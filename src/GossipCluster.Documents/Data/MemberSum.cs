@@ -2,6 +2,7 @@ using System.Numerics;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Wire;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -70,7 +71,7 @@ internal sealed class MemberSum
     /// <remarks>Without a counter for places, they count only for an integer. Documents of 0.5 thus keep their values.</remarks>
     public ExactNumber? AddedTo(ReadOnlySpan<byte> text)
     {
-        if (_fractions is null) return DocumentText.IntegerOf(text) is { } start ? new ExactNumber(start + SumOf(_whole), 0) : null;
+        if (_fractions is null) return JsonText.IntegerOf(text) is { } start ? new ExactNumber(start + SumOf(_whole), 0) : null;
 
         var sum = ExactNumber.Parse(text) + new ExactNumber(SumOf(_whole), 0);
         foreach (var (places, counter) in _fractions) sum += new ExactNumber(SumOf(counter), places);

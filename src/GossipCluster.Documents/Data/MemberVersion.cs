@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -16,9 +17,9 @@ internal readonly record struct MemberVersion(long Timestamp, ReadOnlyMemory<byt
     /// <summary>True for a marker.</summary>
     public bool IsObject => Text.IsEmpty;
 
-    public bool IsWholeObject => DocumentText.IsObject(Text.Span);
+    public bool IsWholeObject => JsonText.IsObject(Text.Span);
 
-    public bool IsArray => DocumentText.IsArray(Text.Span);
+    public bool IsArray => JsonText.IsArray(Text.Span);
 
     public bool IsDefault => Timestamp < 0;
 
@@ -27,7 +28,7 @@ internal readonly record struct MemberVersion(long Timestamp, ReadOnlyMemory<byt
     public static MemberVersion Of(in ItemView item, in DocumentItem content) =>
         new(content.Timestamp, item.StoredPayload[^content.Text.Length..])
         {
-            Stamp = DocumentText.IsObject(content.Text) ? content.Stamp : 0,
+            Stamp = JsonText.IsObject(content.Text) ? content.Stamp : 0,
         };
 
     /// <summary>The version that wins. Between equal times the text decides, because a compaction of ids reorders dots.</summary>

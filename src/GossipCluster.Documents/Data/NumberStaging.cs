@@ -2,6 +2,7 @@ using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -13,7 +14,7 @@ internal readonly struct NumberStaging(OperationStager stager)
     public async Sliced<OperationError?> Increment(DocumentStep.Increment increment, EditedText member)
     {
         var text = (member.Base ?? MemberVersion.Zero).Text;
-        var isInteger = DocumentText.IntegerOf(text.Span) is not null;
+        var isInteger = JsonText.IntegerOf(text.Span) is not null;
         var sum = member.Node?.Increments?.AddedTo(text.Span);
         if ((sum ?? ExactNumber.Parse(text.Span)) is not { } shown) return DocumentErrors.NoNumber(Cursor.Path);
 

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -102,7 +103,7 @@ internal sealed class Orphans : ISweeper
         if (!DocumentPath.IsVersion(path) && !DocumentPath.IsAppend(path)) return false;
 
         var text = new DocumentItem(dropped.Content).Text;
-        var hasParts = DocumentText.IsArray(text) || DocumentText.IsObject(text);
+        var hasParts = JsonText.IsArray(text) || JsonText.IsObject(text);
         if (!hasParts) return false;
 
         byte[] place = [.. DocumentPath.PlaceOf(path)];

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
@@ -75,8 +76,8 @@ internal static class RivalPlaces
         foreach (ref readonly var item in tree.At(DocumentPath.VersionsAt(place)))
         {
             var version = new DocumentItem(item.Payload);
-            hasArray |= DocumentText.IsArray(version.Text);
-            hasObject |= version.IsMarker || DocumentText.IsObject(version.Text);
+            hasArray |= JsonText.IsArray(version.Text);
+            hasObject |= version.IsMarker || JsonText.IsObject(version.Text);
         }
 
         if (hasArray == hasObject) return Kind.Unknown;

@@ -1,6 +1,8 @@
 using System.Text;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Devices;
 
@@ -17,14 +19,14 @@ public sealed record ScalarMember(int Part, string Path)
         (part, path) => new ScalarMember(part, path), one => (one.Part, one.Path));
 
     /// <summary>False if the path is no pointer, or too long.</summary>
-    public bool IsValid => IndexedMember.IsPointer(Path) && Encoding.UTF8.GetByteCount(Path) <= IndexList.NameBytesMax;
+    public bool IsValid => JsonPointer.IsValid(Path) && Encoding.UTF8.GetByteCount(Path) <= IndexList.NameBytesMax;
 
     /// <summary>True if the member has changed, and is now an array or inside one. An array that a server has stored can stay.</summary>
     internal bool GetsArray(ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
     {
         var member = new IndexedMember(Path);
         var texts = member.TextsIn(after);
-        if (!member.IsInArray(after) && !texts.Exists(IndexedMember.IsArray)) return false;
+        if (!member.IsInArray(after) && !texts.Exists(text => JsonText.IsArray(text.Span))) return false;
 
         var earlier = member.TextsIn(before);
         return texts.Count != earlier.Count || texts.Zip(earlier).Any(pair => !pair.First.Span.SequenceEqual(pair.Second.Span));

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Devices;
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Indexes;
 
@@ -10,13 +11,13 @@ namespace GossipCluster.Documents.Indexes;
 public sealed record IndexList(ImmutableArray<string> Names)
 {
     /// <summary>The name of the index that orders the keys.</summary>
-    public const string Keys = "$key";
+    public const string Keys = Operand.KeyName;
 
     /// <summary>The most indexes of one bucket type.</summary>
     public const int CountMax = 32;
 
     /// <summary>The longest name of an index, in bytes of UTF-8.</summary>
-    public const int NameBytesMax = 1024;
+    public const int NameBytesMax = IndexedMember.PointerBytesMax;
 
     internal static readonly Form<IndexList> Form =
         Forms.ArrayOf(Forms.Text(NameBytesMax), CountMax).As(names => new IndexList(names), list => list.Names);

@@ -1,3 +1,5 @@
+using GossipCluster.Json.Conditions;
+
 namespace GossipCluster.Documents.Indexes;
 
 /// <summary>One member of an index or of an order.</summary>
@@ -5,6 +7,9 @@ namespace GossipCluster.Documents.Indexes;
 internal sealed record IndexPart(Operand Operand, bool IsDescending = false)
 {
     private byte End => IsDescending ? byte.MaxValue : (byte)0;
+
+    public static List<IndexPart> ReadAll(PartReader reader) =>
+        reader.ReadParts(IndexShape.PartsMax, (operand, isDescending) => new IndexPart(operand, isDescending));
 
     public byte[] FieldOf(ReadOnlySpan<byte> value) => Directed([.. IndexValue.Kept(value), 0]);
 

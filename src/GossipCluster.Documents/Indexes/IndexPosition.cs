@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Indexes;
 
@@ -12,7 +13,7 @@ internal static class IndexPosition
     public static readonly Form<byte[]> Form = new(
         (ref reader) => reader.ReadPrefixed(BytesMax).ToArray(), (writer, position) => writer.WritePrefixed(position));
 
-    public static IComparer<byte[]> Ascending { get; } = Comparer<byte[]>.Create(static (a, b) => a.SequenceCompareTo(b));
+    public static IComparer<byte[]> Ascending => IndexValue.Ascending;
 
     public static IComparer<byte[]> Descending { get; } = Comparer<byte[]>.Create(static (a, b) => b.SequenceCompareTo(a));
 

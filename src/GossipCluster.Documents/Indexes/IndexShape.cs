@@ -1,3 +1,6 @@
+using GossipCluster.Json;
+using GossipCluster.Json.Conditions;
+
 namespace GossipCluster.Documents.Indexes;
 
 /// <summary>The meaning of the name of an index.</summary>
@@ -44,13 +47,13 @@ internal sealed class IndexShape
     public static IndexShape Of(string name)
     {
         if (name == IndexList.Keys) return new IndexShape(name, []);
-        if (IndexedMember.IsPointer(name)) return new IndexShape(name, [new IndexPart(new Operand(new IndexedMember(name)))]);
+        if (JsonPointer.IsValid(name)) return new IndexShape(name, [new IndexPart(new Operand(new IndexedMember(name)))]);
         if (name.StartsWith('/')) throw new FormatException("in a JSON pointer, '~' is written as '~0'");
 
         var reader = new PartReader(name);
         var isUnique = reader.TryTake("unique(");
         var isEnclosed = isUnique || reader.TryTake("(");
-        var parts = reader.ReadParts();
+        var parts = IndexPart.ReadAll(reader);
         if (isEnclosed) reader.Take(")");
         if (parts.Exists(part => part.Operand.Member is null))
             throw new FormatException($"every index ends with the key, so leave out {IndexList.Keys}");

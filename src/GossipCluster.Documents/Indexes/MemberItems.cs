@@ -1,5 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Indexes;
 
@@ -33,7 +34,7 @@ internal abstract class ExcerptReader
 internal abstract class MemberItems
 {
     /// <summary>More values become <see cref="IndexValue.LongArray"/>. That limits the time and memory of one write.</summary>
-    public const int ValuesMax = 4096;
+    public const int ValuesMax = IndexValue.ElementsMax;
 
     /// <summary>The JSON of all versions and appends, hidden or not. None if the member has increments.</summary>
     public abstract List<ReadOnlyMemory<byte>> TextsOf(ItemTree tree, out bool hasIncrements);

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Indexes;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Indexes;
 

@@ -1,4 +1,5 @@
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Queries;
 

@@ -1,5 +1,6 @@
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Queries;
 

@@ -1,4 +1,6 @@
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Queries;
 
@@ -107,12 +109,12 @@ public sealed class QueryPlanner
     }
 
     private static IndexedMember ParseMember(string text) =>
-        IndexedMember.IsPointer(text) ? new IndexedMember(text) : throw new FormatException("it must be a JSON pointer such as /total");
+        JsonPointer.IsValid(text) ? new IndexedMember(text) : throw new FormatException("it must be a JSON pointer such as /total");
 
     private static List<IndexPart> ParseOrder(string text)
     {
         var reader = new PartReader(text);
-        var parts = reader.ReadParts();
+        var parts = IndexPart.ReadAll(reader);
         reader.End();
         return parts;
     }

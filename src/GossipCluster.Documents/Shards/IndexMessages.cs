@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json.Conditions;
 using static GossipCluster.Core.Wire.Forms;
 
 namespace GossipCluster.Documents.Shards;

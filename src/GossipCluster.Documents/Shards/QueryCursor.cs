@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.IO.Hashing;
 using System.Text;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Shards;
 

@@ -5,6 +5,8 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Queries;
+using GossipCluster.Json;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Shards;
 
@@ -118,7 +120,7 @@ public sealed class QueryFilter
 
         try
         {
-            var json = IndexedMember.ReaderOf(text);
+            var json = JsonText.FirstTokenOf(text);
             return json.BytesConsumed == text.Length ? operand.ValueOf(text) : null;
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException)

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using GossipCluster.Client.Devices;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using static GossipCluster.Extensions.Devices.StepChecks;
 
 namespace GossipCluster.Extensions.Devices;

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Extensions.Devices;
 
@@ -18,7 +19,7 @@ internal static class ElementPath
     }
 
     public static JsonElement[] MatchesIn(string pointer) =>
-        [.. EditPointer.TokensOf(pointer).Where(token => ElementMatch.IsToken(token)).Select(PatternOf)];
+        [.. JsonPointer.TokensOf(pointer).Where(token => ElementMatch.IsToken(token)).Select(PatternOf)];
 
     public static JsonElement PatternOf(string token)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 using GossipCluster.Extensions.Devices;
 
 namespace GossipCluster.Extensions;
@@ -52,7 +53,7 @@ public sealed class OfflineStep
     /// <summary>The kind, the key and the path.</summary>
     public override string ToString() => $"{Kind} {Key}{Path}";
 
-    private static bool IsWithin(string inner, string outer) => EditPointer.IsWithin(inner, outer, StringComparison.OrdinalIgnoreCase);
+    private static bool IsWithin(string inner, string outer) => JsonPointer.IsWithin(inner, outer, StringComparison.OrdinalIgnoreCase);
 }
 
 /// <summary>What an <see cref="OfflineStep"/> does.</summary>

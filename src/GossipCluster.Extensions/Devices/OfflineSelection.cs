@@ -17,7 +17,7 @@ public sealed class OfflineSelection
 
     internal ImmutableList<LambdaExpression> Predicates { get; private init; } = [];
 
-    internal Condition Keys { get; private init; } = Condition.False;
+    internal Clause Keys { get; private init; } = Clause.False;
 
     /// <summary>All documents of a class, which needs a <see cref="KeyPrefixAttribute"/> or a discriminator.</summary>
     public static OfflineSelection Of<T>() => new() { Class = typeof(T) };
@@ -37,14 +37,14 @@ public sealed class OfflineSelection
     public static OfflineSelection OfKey(string key)
     {
         ArgumentException.ThrowIfNullOrEmpty(key);
-        return new OfflineSelection { Keys = Condition.OneOf(Subject.Key, Scalars.Of(key)) };
+        return new OfflineSelection { Keys = Clause.OneOf(Subject.Key, Scalars.Of(key)) };
     }
 
     /// <summary>The documents whose keys begin with a text. End it with a separator: <c>shop-1</c> also selects <c>shop-17</c>.</summary>
     public static OfflineSelection OfKeyPrefix(string prefix)
     {
         ArgumentException.ThrowIfNullOrEmpty(prefix);
-        return new OfflineSelection { Keys = new Condition.Prefix(Subject.Key, prefix) };
+        return new OfflineSelection { Keys = new Clause.Prefix(Subject.Key, prefix) };
     }
 
     internal OfflineSelection And(LambdaExpression predicate) => new() { Class = Class, Predicates = Predicates.Add(predicate) };

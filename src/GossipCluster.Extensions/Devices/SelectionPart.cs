@@ -17,7 +17,7 @@ internal sealed record SelectionPart(Search Search, Type? Class, IReadOnlyList<Q
     {
         if (selection.Class is not { } type)
         {
-            var byKey = new Search(selection.Keys, Condition.True, Order: [], Sum: null, ReadOnlyDictionary<string, JsonElement>.Empty);
+            var byKey = new Search(selection.Keys, Clause.True, Order: [], Sum: null, ReadOnlyDictionary<string, JsonElement>.Empty);
             return new SelectionPart(byKey, Class: null, Used: []);
         }
 
@@ -36,11 +36,11 @@ internal sealed record SelectionPart(Search Search, Type? Class, IReadOnlyList<Q
     /// <summary>One index cannot find <c>Pilot == me || Instructor == me</c>, but one for each alternative can.</summary>
     public IEnumerable<SelectionPart> Alternatives()
     {
-        var terms = Search.Where is Condition.And all ? all.Parts : [Search.Where];
-        if (terms.OfType<Condition.Or>().FirstOrDefault(TestsSeveralMembers) is not { } choice) return [this];
+        var terms = Search.Where is Clause.And all ? all.Parts : [Search.Where];
+        if (terms.OfType<Clause.Or>().FirstOrDefault(TestsSeveralMembers) is not { } choice) return [this];
 
-        var others = Condition.AllOf(terms.Where(term => !ReferenceEquals(term, choice)));
-        return choice.Parts.Select(one => this with { Search = Search with { Where = Condition.AllOf(one, others) } });
+        var others = Clause.AllOf(terms.Where(term => !ReferenceEquals(term, choice)));
+        return choice.Parts.Select(one => this with { Search = Search with { Where = Clause.AllOf(one, others) } });
     }
 
     public JsonNode ToJson()
@@ -55,12 +55,12 @@ internal sealed record SelectionPart(Search Search, Type? Class, IReadOnlyList<Q
     private IEnumerable<string> ScalarPointers()
     {
         var collections = Used.Where(member => member is { Collection: null, IsCollection: true }).Select(member => member.Subject.Pointer);
-        var compared = Search.Where.Tests().Concat(Search.Scope.Tests()).Where(test => test is not Condition.Missing);
+        var compared = Search.Where.Tests().Concat(Search.Scope.Tests()).Where(test => test is not Clause.Missing);
         return compared.Select(test => test.Subject.Pointer).Except([Subject.Key.Pointer, .. collections], StringComparer.Ordinal);
     }
 
     /// <summary>The condition of one nested member also has alternatives, but those test its parents.</summary>
-    private bool TestsSeveralMembers(Condition condition)
+    private bool TestsSeveralMembers(Clause condition)
     {
         var named = Used.Select(member => (member.Collection ?? member).Subject.Pointer);
         return condition.Tests().Select(test => test.Subject.Pointer).Intersect(named, StringComparer.Ordinal).Skip(1).Any();

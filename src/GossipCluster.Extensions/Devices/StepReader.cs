@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Client.Devices;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using static GossipCluster.Extensions.Devices.StepChecks;
 
 namespace GossipCluster.Extensions.Devices;

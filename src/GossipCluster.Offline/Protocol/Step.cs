@@ -2,6 +2,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Offline.Protocol;
 
@@ -22,7 +23,7 @@ internal enum StepKind
 /// <summary>The write to one document. <paramref name="Json"/> is the document or the edit, and null for a delete.</summary>
 internal sealed record Step(string Key, StepKind Kind, string? Json)
 {
-    public const int DepthMax = 128;
+    public const int DepthMax = ParsedEdit.DepthMax;
 
     private static readonly JsonSerializerOptions Compact =
         new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = DepthMax };
@@ -70,6 +71,18 @@ internal sealed record Step(string Key, StepKind Kind, string? Json)
     {
         var number = new JsonObject { ["counter"] = counter, ["into"] = into };
         return new Step(key, StepKind.Number, number.ToJsonString(Compact)) { Fallback = Fallback.Wait };
+    }
+
+    public ParsedEdit ParseEdit()
+    {
+        try
+        {
+            return new ParsedEdit(Json!);
+        }
+        catch (OverflowException tooLarge)
+        {
+            throw new Refusal("bad-operation", tooLarge.Message).ToException();
+        }
     }
 
     public JsonObject Parse() => JsonNode.Parse(Json!, documentOptions: new() { MaxDepth = DepthMax })!.AsObject();

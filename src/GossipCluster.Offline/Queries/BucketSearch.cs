@@ -1,6 +1,8 @@
+using System.Text;
 using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Offline.Queries;
@@ -15,14 +17,14 @@ internal sealed class BucketSearch
     private readonly BucketCopy _copy;
     private readonly IBucketIndexes _indexes;
     private readonly CancellationToken _cancel;
-    private readonly Filter _filter;
-    private readonly Filter _widened;
+    private readonly Condition _filter;
+    private readonly Condition _widened;
     private readonly HashSet<string> _testedKeys = new(StringComparer.Ordinal);
     private readonly HashSet<Subject> _scanned = [];
     private long _entryCount;
     private long _documentCount;
 
-    public BucketSearch(BucketCopy copy, IBucketIndexes indexes, Filter filter, CancellationToken cancel)
+    public BucketSearch(BucketCopy copy, IBucketIndexes indexes, Condition filter, CancellationToken cancel)
     {
         _copy = copy;
         _indexes = indexes;
@@ -78,37 +80,38 @@ internal sealed class BucketSearch
     private IEnumerable<(string Key, byte[][] Position)> EntriesInOrder(PageResults page, ResultOrder order)
     {
         var (subject, descends) = order.First;
-        var wanted = _widened.Terms.OfType<Filter.Test>().FirstOrDefault(test => test.Subject == subject)?.Values ?? ValueRanges.All;
+        var ofOrder = _widened.Terms.OfType<Condition.Test>().FirstOrDefault(test => Subject.Of(test.Operand) == subject);
+        var wanted = ofOrder?.Values ?? ValueSet.All;
         if (subject == Subject.Key) return Run(wanted.Intersect(page.RemainingValues));
 
         // The cursor has only the kept part of its value.
         var remaining = wanted.Kept().Intersect(page.RemainingValues);
-        return Run(remaining.Intersect(ValueRanges.Missing.Complement())).Concat(Run(wanted.Intersect(ValueRanges.Missing)));
+        return Run(remaining.Intersect(ValueSet.Missing.Complement())).Concat(Run(wanted.Intersect(ValueSet.Missing)));
 
-        IEnumerable<(string, byte[][])> Run(ValueRanges values) => Scan(subject, values, descends)
+        IEnumerable<(string, byte[][])> Run(ValueSet values) => Scan(subject, values, descends)
             .Select(entry => (entry.Key, Position: order.StartOf(entry.Value, entry.Key)))
             .TakeWhile(entry => !page.EndsBefore(entry.Position));
     }
 
     private IEnumerable<Candidate> ChangedMatches() =>
-        _copy.ChangedDocuments().Select(changed => Candidate.Of(changed.Key, changed.Json)).Where(_filter.Holds);
+        _copy.ChangedDocuments().Select(changed => new Candidate(changed.Key, _ => changed.Json)).Where(_filter.Holds);
 
     private IEnumerable<Candidate> MatchesIn(Lookup lookup)
     {
         foreach (var test in lookup.Tests)
         {
             // An entry proves the test that has found it.
-            var rest = test.Values.IsShort ? new Filter.All(Array.FindAll(_filter.Terms, term => !IsMetBy(term, test))) : _filter;
-            foreach (var (_, key) in Scan(test.Subject, test.Values, descends: false))
+            var rest = test.Values.IsShort ? new Condition.All([.. _filter.Terms.Where(term => !IsMetBy(term, test))]) : _filter;
+            foreach (var (_, key) in Scan(Subject.Of(test.Operand), test.Values, descends: false))
             {
                 if (MatchOf(key, rest) is { } match) yield return match;
             }
         }
 
-        static bool IsMetBy(Filter term, Filter.Test test) => term is Filter.Either either ? either.Parts.Contains(test) : term == test;
+        static bool IsMetBy(Condition term, Condition.Test test) => term is Condition.Either either ? either.Parts.Contains(test) : term == test;
     }
 
-    private IEnumerable<(byte[] Value, string Key)> Scan(Subject subject, ValueRanges values, bool descends)
+    private IEnumerable<(byte[] Value, string Key)> Scan(Subject subject, ValueSet values, bool descends)
     {
         _scanned.Add(subject);
         foreach (var entry in _indexes.Scan(subject, values, descends))
@@ -119,7 +122,7 @@ internal sealed class BucketSearch
         }
     }
 
-    private Candidate? MatchOf(string key, Filter filter)
+    private Candidate? MatchOf(string key, Condition filter)
     {
         if (!_copy.ShowsConfirmedText(key) || !_testedKeys.Add(key)) return null;
 
@@ -127,9 +130,9 @@ internal sealed class BucketSearch
         return filter.Holds(candidate) ? candidate : null;
     }
 
-    private JsonElement Read(string key)
+    private byte[] Read(string key)
     {
         _documentCount++;
-        return JsonMembers.Parse(_copy.Read(key)!);
+        return Encoding.UTF8.GetBytes(_copy.Read(key)!);
     }
 }

@@ -1,26 +1,29 @@
 using System.Text.Json;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Offline.Queries;
 
-/// <summary>A document or element that a query tests. Its JSON is read only if no index has the values.</summary>
-internal sealed class Candidate(string key, Func<string, JsonElement> read, IBucketIndexes? indexes = null)
+/// <summary>A document that a query tests. Its JSON is read only if no index has the values.</summary>
+internal sealed class Candidate(string key, Func<string, byte[]> read, IBucketIndexes? indexes = null) : ITested
 {
-    private JsonElement? _json;
+    private byte[]? _text;
 
     public string Key => key;
 
-    public JsonElement Json => _json ??= read(key);
+    public JsonElement Json => JsonElement.Parse(Text, new JsonDocumentOptions { MaxDepth = int.MaxValue });
 
-    public static Candidate Of(string key, JsonElement json) => new(key, _ => json);
+    private byte[] Text => _text ??= read(key);
 
-    /// <inheritdoc cref="JsonMembers.ValuesIn"/>
-    public List<byte[]> ValuesOf(Subject subject)
+    public List<byte[]> ValuesOf(Operand operand)
     {
-        if (subject == Subject.Key) return [SortValue.OfText(key)];
+        if (operand.Member is null) return [operand.PrefixOf(key)];
 
-        var indexed = _json is null && indexes?.Has(subject) == true ? indexes.ValuesOf(subject, key) : [];
-        var areWhole = indexed.Count > 0 && indexed.TrueForAll(value => value.Length < SortValue.KeptBytesMax);
-        return areWhole ? indexed : JsonMembers.ValuesIn(Json, subject);
+        var subject = Subject.Of(operand);
+        var indexed = _text is null && indexes?.Has(subject) == true ? indexes.ValuesOf(subject, key) : [];
+        var areWhole = indexed.Count > 0 && indexed.TrueForAll(value => value.Length < IndexValue.KeptBytesMax);
+        return areWhole ? indexed : operand.ValuesIn(name: [], Text);
     }
+
+    public List<ReadOnlyMemory<byte>> TextsOf(IndexedMember member) => member.TextsIn(Text);
 }

@@ -1,7 +1,10 @@
+using System.Globalization;
 using System.Numerics;
 using System.Text.Json;
 using GossipCluster.Client;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json;
+using GossipCluster.Json.Conditions;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Sync;
 
@@ -30,10 +33,27 @@ internal sealed class DeviceQueryRun(
         {
             if (_search.Sum is not { } pointer) return TNumber.CreateChecked(search.AllMatches().Count());
 
-            var sum = new ExactSum(pointer, _search.Defaults.GetValueOrDefault(pointer));
-            foreach (var match in search.AllMatches()) sum.Add(match);
-            return sum.To<TNumber>();
+            var sum = SumOf(search.AllMatches(), pointer);
+            var text = FormattableString.Invariant($"{sum.Units}E-{sum.Places}");
+            return TNumber.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
         }
+    }
+
+    private ExactNumber SumOf(IEnumerable<Candidate> matches, string pointer)
+    {
+        var member = new IndexedMember(pointer);
+        var ifMissing = Scalars.TextOf(_search.Defaults.GetValueOrDefault(pointer)).ToArray();
+        var sum = default(ExactNumber);
+        foreach (var match in matches)
+        {
+            foreach (var text in match.TextsOf(member))
+                sum += ExactNumber.SumOf(text.IsEmpty ? ifMissing : text) ?? throw NotANumber(match.Key);
+        }
+
+        return sum;
+
+        GossipClusterException NotANumber(string key) =>
+            new Refusal("not-a-number", $"The member {pointer} of the document '{key}' is no number that a sum can add.").ToException();
     }
 
     private Task<(T, bool IsPartial)> RunAsync<T>(Func<BucketSearch, T> read, CancellationToken cancel) =>
@@ -41,7 +61,7 @@ internal sealed class DeviceQueryRun(
 
     private (T, bool IsPartial) Run<T>(Func<BucketSearch, T> read, CancellationToken cancel)
     {
-        var filter = Filter.Of(Condition.AllOf(_search.Where, _search.Scope));
+        var filter = Clause.AllOf(_search.Where, _search.Scope).ToCondition();
         var (result, stats, tooLarge) = copy.Use(rules =>
         {
             var search = new BucketSearch(rules, indexes, filter, cancel);

@@ -1,4 +1,5 @@
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Offline.Queries;
 
@@ -14,10 +15,10 @@ internal interface IBucketIndexes
     void Prepare(IReadOnlyList<Subject> subjects, Func<string, bool> isIntact);
 
     /// <summary>Counts entries, and stops at a limit.</summary>
-    long Count(Subject subject, ValueRanges values, long limit);
+    long Count(Subject subject, ValueSet values, long limit);
 
     /// <summary>The entries in the order of their values and keys. Only one scan may run at a time.</summary>
-    IEnumerable<(byte[] Value, string Key)> Scan(Subject subject, ValueRanges values, bool descends = false);
+    IEnumerable<(byte[] Value, string Key)> Scan(Subject subject, ValueSet values, bool descends = false);
 
     List<byte[]> ValuesOf(Subject subject, string key);
 

@@ -1,18 +1,19 @@
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Offline.Queries;
 
 /// <summary>Parts of indexes that together have all matches of a filter.</summary>
-internal sealed record Lookup(Filter.Test[] Tests, long EntryCount)
+internal sealed record Lookup(Condition.Test[] Tests, long EntryCount)
 {
     // Counting an entry is far cheaper than testing it. But a narrow query should not even count all entries of its wide conditions.
     private const long FirstLimit = 512;
     private const long LimitGrowth = 4;
 
-    /// <summary>The smallest lookup for a <see cref="Filter.Widened"/> filter. That can be all keys.</summary>
-    public static Lookup Smallest(Filter filter, IBucketIndexes indexes)
+    /// <summary>The smallest lookup for a <see cref="Widening.Widened"/> filter. That can be all keys.</summary>
+    public static Lookup Smallest(Condition filter, IBucketIndexes indexes)
     {
-        var orAllKeys = new Filter.All([filter, new Filter.Test(Subject.Key, ValueRanges.All)]);
+        var orAllKeys = new Condition.All([filter, new Condition.Test(Operand.OfKey, ValueSet.All)]);
         for (var limit = FirstLimit; ; limit *= LimitGrowth)
         {
             if (Below(limit, orAllKeys, indexes) is { } lookup) return lookup;
@@ -20,18 +21,19 @@ internal sealed record Lookup(Filter.Test[] Tests, long EntryCount)
     }
 
     /// <summary>The smallest lookup; null unless it has fewer entries than a limit.</summary>
-    public static Lookup? Below(long limit, Filter filter, IBucketIndexes indexes)
+    public static Lookup? Below(long limit, Condition filter, IBucketIndexes indexes)
     {
-        if (filter is Filter.All all)
+        if (filter is Condition.All all)
             return all.Parts.Aggregate(default(Lookup), (best, part) => Below(best?.EntryCount ?? limit, part, indexes) ?? best);
-        if (filter is Filter.Either either) return UnionBelow(limit, either.Parts, indexes);
+        if (filter is Condition.Either either) return UnionBelow(limit, either.Parts, indexes);
 
-        var test = (Filter.Test)filter;
-        var count = indexes.Has(test.Subject) ? indexes.Count(test.Subject, test.Values, limit) : limit;
+        var test = (Condition.Test)filter;
+        var subject = Subject.Of(test.Operand);
+        var count = indexes.Has(subject) ? indexes.Count(subject, test.Values, limit) : limit;
         return count < limit ? new Lookup([test], count) : null;
     }
 
-    private static Lookup? UnionBelow(long limit, Filter[] alternatives, IBucketIndexes indexes)
+    private static Lookup? UnionBelow(long limit, Condition[] alternatives, IBucketIndexes indexes)
     {
         var union = new Lookup([], EntryCount: 0);
         foreach (var alternative in alternatives)

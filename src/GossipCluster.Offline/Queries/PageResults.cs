@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Client;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Offline.Queries;
 
@@ -10,11 +11,11 @@ internal sealed class PageResults(ResultOrder order, int size, string? cursor)
     private readonly SortedList<byte[][], Candidate> _first = new(order);
 
     /// <summary>The values of the first part of the order that the cursor has not passed.</summary>
-    public ValueRanges RemainingValues => _after switch
+    public ValueSet RemainingValues => _after switch
     {
-        null => ValueRanges.All,
-        _ when order.First.Descends => ValueRanges.UpTo(_after[0]),
-        _ => ValueRanges.From(_after[0]),
+        null => ValueSet.All,
+        _ when order.First.Descends => ValueSet.Between(IndexValue.Missing, ValueSet.After(_after[0])),
+        _ => ValueSet.Between(_after[0], [IndexValue.Text + 1]),
     };
 
     public bool StartsAfter(byte[][] position) => _after is not null && order.Compare(position, _after) < 0;

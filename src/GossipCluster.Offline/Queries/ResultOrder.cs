@@ -3,13 +3,18 @@ using System.Net;
 using System.Text;
 using GossipCluster.Client;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Offline.Queries;
 
 /// <summary>The order of a query. The <i>position</i> of a document has one value for each part, and the last part is the key.</summary>
 internal sealed class ResultOrder : IComparer<byte[][]>
 {
+    // Begins the name in a cursor. Those of release 0.6 have other bytes for their values, and lack it.
+    private const string Form = "2";
+
     private readonly SortPart[] _parts;
+    private readonly Operand[] _operands;
     private readonly byte[][] _defaults;
     private readonly string _name;
 
@@ -18,8 +23,12 @@ internal sealed class ResultOrder : IComparer<byte[][]>
         // An index that is read backwards also has its keys backwards.
         var byKey = new SortPart(Subject.Key, Descends: search.Order is [{ Descends: true }, ..]);
         _parts = [.. search.Order.Append(byKey).DistinctBy(part => part.Subject)];
-        _defaults = [.. Subjects.Select(subject => SortValue.Of(search.Defaults.GetValueOrDefault(subject.Pointer), subject.IgnoresCase))];
-        _name = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(string.Join(',', _parts.Select(QuerySyntax.TextOf))));
+        _operands = [.. Subjects.Select(subject => subject.ToOperand())];
+        _defaults = [.. Subjects.Zip(_operands, DefaultOf)];
+        _name = Form + Base64Url.EncodeToString(Encoding.UTF8.GetBytes(string.Join(',', _parts.Select(QuerySyntax.TextOf))));
+
+        byte[] DefaultOf(Subject subject, Operand operand) =>
+            operand.ValueOf(Scalars.TextOf(search.Defaults.GetValueOrDefault(subject.Pointer)));
     }
 
     public SortPart First => _parts[0];
@@ -31,8 +40,8 @@ internal sealed class ResultOrder : IComparer<byte[][]>
         var position = new byte[_parts.Length][];
         for (var i = 0; i < _parts.Length; i++)
         {
-            var values = candidate.ValuesOf(_parts[i].Subject);
-            position[i] = Placed(i, (_parts[i].Descends ? values.Max(SortValue.Ascending) : values.Min(SortValue.Ascending))!);
+            var values = candidate.ValuesOf(_operands[i]);
+            position[i] = Placed(i, (_parts[i].Descends ? values.Max(IndexValue.Ascending) : values.Min(IndexValue.Ascending))!);
         }
 
         return position;
@@ -40,14 +49,14 @@ internal sealed class ResultOrder : IComparer<byte[][]>
 
     /// <summary>As much of a position as an entry in the index of the first part tells.</summary>
     public byte[][] StartOf(byte[] value, string key) =>
-        _parts.Length == 2 ? [Placed(0, value), SortValue.OfText(key)] : [Placed(0, value)];
+        _parts.Length == 2 ? [Placed(0, value), Operand.OfKey.PrefixOf(key)] : [Placed(0, value)];
 
     /// <summary>Compares the parts that both positions have.</summary>
     public int Compare(byte[][]? x, byte[][]? y)
     {
         for (var i = 0; i < Math.Min(x!.Length, y!.Length); i++)
         {
-            var order = SortValue.Compare(x[i], y[i]);
+            var order = x[i].SequenceCompareTo(y[i]);
             if (order != 0) return _parts[i].Descends ? -order : order;
         }
 
@@ -69,6 +78,6 @@ internal sealed class ResultOrder : IComparer<byte[][]>
     private byte[] Placed(int part, byte[] value)
     {
         if (_parts[part].Subject == Subject.Key) return value;
-        return SortValue.Kept(value.SequenceEqual(SortValue.Missing) ? _defaults[part] : value);
+        return IndexValue.Kept(value.SequenceEqual(IndexValue.Missing) ? _defaults[part] : value).ToArray();
     }
 }

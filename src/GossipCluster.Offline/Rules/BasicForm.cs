@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -52,8 +52,8 @@ internal static class BasicForm
     {
         if (step.Fallback is not { } fallback) return null;
 
-        List<EditStep> steps = [.. new ParsedEdit(basic).Steps, .. fallback.Guarded.Select(place => Slot.GuardOf(draft.Document, place))];
-        foreach (var start in MissingStarts(new ParsedEdit(step).Steps, steps))
+        List<EditStep> steps = [.. basic.ParseEdit().Steps, .. fallback.Guarded.Select(place => Slot.GuardOf(draft.Document, place))];
+        foreach (var start in MissingStarts(step.ParseEdit().Steps, steps))
         {
             var index = steps.FindIndex(write => write.IsWrite && write.Pointer == start.Pointer);
             if (!Slot.TryFind(draft.Document, start.Pointer, out _)) steps[index] = Including(start, steps[index]);

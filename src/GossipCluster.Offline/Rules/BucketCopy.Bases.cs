@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -13,7 +14,7 @@ internal sealed partial class BucketCopy
         if (prepared.Kind == StepKind.Create || !_outbox.Views.TryGetValue(key, out var view)) return [];
         if (prepared.Kind != StepKind.Edit) return view.Creations.TakeLast(1).Where(_outbox.Waiting.ContainsKey);
 
-        var edit = new ParsedEdit(asked);
+        var edit = asked.ParseEdit();
         var isInside = Origins.BasesOf(edit, ViewOf(key)).Any();
         var ofParts = isInside ? view.OriginsOver(() => ConfirmedDocument(key)).ChangesUnder(edit) : [];
 
@@ -26,7 +27,7 @@ internal sealed partial class BucketCopy
     {
         if (step.Fallback is null || !_outbox.Views.TryGetValue(step.Key, out var view)) return step;
 
-        var edit = new ParsedEdit(step);
+        var edit = step.ParseEdit();
         if (!Origins.BasesOf(edit, document).Any()) return step;
 
         var guards = view.OriginsOver(() => ConfirmedDocument(step.Key)).GuardsAgainstTwins(edit, document).ToList();

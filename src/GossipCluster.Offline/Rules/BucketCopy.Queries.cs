@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text;
 
 namespace GossipCluster.Offline.Rules;
 
@@ -13,12 +13,12 @@ internal sealed partial class BucketCopy
     public bool ShowsConfirmedText(string key) => _confirmed.Find(key) is { IsTooLarge: false } && !_outbox.Views.ContainsKey(key);
 
     /// <summary>The readable documents that the outbox creates or changes.</summary>
-    public IEnumerable<(string Key, JsonElement Json)> ChangedDocuments()
+    public IEnumerable<(string Key, byte[] Json)> ChangedDocuments()
     {
         foreach (var (key, view) in _outbox.Views)
         {
-            view.Searched ??= !IsTooLarge(key) && Read(key) is { } text ? JsonElement.Parse(text) : default(JsonElement);
-            if (view.Searched is { ValueKind: JsonValueKind.Object } json) yield return (key, json);
+            view.Searched ??= !IsTooLarge(key) && Read(key) is { } text ? Encoding.UTF8.GetBytes(text) : [];
+            if (view.Searched is [(byte)'{', ..] json) yield return (key, json);
         }
     }
 }

@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -47,7 +47,7 @@ internal static class ChangeLimits
         RequireName(step.Key, what: "key");
         if (step.Kind == StepKind.Delete) return null;
 
-        var edit = step.Kind == StepKind.Edit ? new ParsedEdit(step) : null;
+        var edit = step.Kind == StepKind.Edit ? step.ParseEdit() : null;
         if (edit?.FindOverlap() is { } pointer)
             return new("bad-pointer", $"The change of '{step.Key}' writes '{pointer}' twice, or also an object around it.");
 

@@ -10,7 +10,7 @@ internal sealed class DocumentIdentities(StoredBucket stored)
     public static bool IsFromDefaults(uint identity) => uint.IsOddInteger(identity);
 
     public static bool MayCreate(Step step) =>
-        step.Kind == StepKind.Create || (step.Kind == StepKind.Edit && new ParsedEdit(step).Initial is not null);
+        step.Kind == StepKind.Create || (step.Kind == StepKind.Edit && step.ParseEdit().Initial is not null);
 
     /// <summary>The identity of a document that the device shows; null if only a download can tell it.</summary>
     public uint? Of(string key)

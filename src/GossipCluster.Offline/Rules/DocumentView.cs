@@ -36,7 +36,7 @@ internal sealed class DocumentView
     public List<long> Puts { get; } = [];
 
     /// <summary>The document as the last query has seen it; null if it may have changed since.</summary>
-    public JsonElement? Searched { get; set; }
+    public byte[]? Searched { get; set; }
 
     /// <summary>The id of the last change that deletes the document; 0 if there is none.</summary>
     public long LastDelete => _deletes is [.., var last] ? last : 0;

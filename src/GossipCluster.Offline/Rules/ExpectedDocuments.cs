@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GossipCluster.Json;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -15,7 +16,7 @@ internal sealed class Origins(JsonObject? confirmed)
     public static IEnumerable<JsonNode> BasesOf(ParsedEdit edit, JsonObject? document) =>
         from step in edit.Steps
         from pointer in PointersOf(step)
-        from slot in Slot.Along(document, EditPointer.TokensOf(pointer))
+        from slot in Slot.Along(document, JsonPointer.TokensOf(pointer))
         where slot.Value is JsonObject or JsonArray || slot is { IsElement: true, Value: not null }
         select slot.Value!;
 
@@ -27,7 +28,7 @@ internal sealed class Origins(JsonObject? confirmed)
     /// <param name="document">The document directly before it.</param>
     public IEnumerable<EditStep> GuardsAgainstTwins(ParsedEdit edit, JsonObject? document)
     {
-        foreach (var tokens in edit.Steps.Where(step => step.IsWrite).SelectMany(PointersOf).Select(EditPointer.TokensOf))
+        foreach (var tokens in edit.Steps.Where(step => step.IsWrite).SelectMany(PointersOf).Select(JsonPointer.TokensOf))
         {
             foreach (var (level, slot) in Slot.Along(_document, tokens).Index())
             {

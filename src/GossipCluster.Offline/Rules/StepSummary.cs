@@ -1,5 +1,6 @@
 using GossipCluster.Client;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -12,7 +13,7 @@ internal static class StepSummary
     {
         if (steps.Count < 2 || steps.Any(step => step.Kind != StepKind.Edit || step.IsRepair)) return null;
 
-        var edits = steps.Select(step => new ParsedEdit(step)).ToList();
+        var edits = steps.Select(step => step.ParseEdit()).ToList();
         if (edits.SelectMany(edit => edit.Steps).Any(DependsOnOrder)) return null;
         if (edits[0].Initial is null && edits.Exists(edit => edit.Initial is not null)) return null;
 
@@ -26,13 +27,13 @@ internal static class StepSummary
 
         foreach (var increments in ByPointer(edits, EditKind.Increment))
         {
-            var sum = increments.Aggregate(ExactNumber.Of(0), (total, increment) => total.Plus(ExactNumber.Of(increment.By)));
+            var sum = increments.Aggregate(ExactNumber.Of(0), (total, increment) => total + ExactNumber.Of(increment.By));
             if (!sum.TryAsAmount(out var amount)) return null;
             summary.Increment(increments.Key, amount, atLeast: null);
         }
 
         var whole = Step.Edit(steps[0].Key, summary.Json);
-        return new ParsedEdit(whole).FindOverlap() is null ? whole : null;
+        return whole.ParseEdit().FindOverlap() is null ? whole : null;
     }
 
     private static bool DependsOnOrder(EditStep step) =>

@@ -1,5 +1,7 @@
 using System.Diagnostics;
+using System.Text;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Queries;
 using GossipCluster.Offline.Rules;
@@ -14,6 +16,8 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
 
     private const string EntriesInRange = "FROM entries WHERE member = ?1 AND value >= ?2 AND value < ?3";
     private const string KeysInRange = "FROM documents WHERE bucket = ?1 AND key >= CAST(?2 AS TEXT) AND key < CAST(?3 AS TEXT)";
+
+    private static readonly ValueSet Texts = ValueSet.WithPrefix([IndexValue.Text]);
 
     private readonly HashSet<Subject> _usedSinceOpen = [];
     private Dictionary<Subject, long>? _ids;
@@ -45,7 +49,7 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
         }
     }
 
-    public long Count(Subject subject, ValueRanges values, long limit)
+    public long Count(Subject subject, ValueSet values, long limit)
     {
         var sql = subject == Subject.Key
             ? $"SELECT count(*) FROM (SELECT 1 {KeysInRange} LIMIT ?4)"
@@ -55,14 +59,14 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
         return count;
     }
 
-    public IEnumerable<(byte[] Value, string Key)> Scan(Subject subject, ValueRanges values, bool descends = false)
+    public IEnumerable<(byte[] Value, string Key)> Scan(Subject subject, ValueSet values, bool descends = false)
     {
         var direction = descends ? "DESC" : "ASC";
         var ranges = descends ? RangesOf(subject, values).Reverse() : RangesOf(subject, values);
         if (subject == Subject.Key)
         {
             var keys = ranges.SelectMany(range => file.Rows($"SELECT key {KeysInRange} ORDER BY key {direction}", range));
-            return keys.Select(row => row.GetString(0)).Select(key => (SortValue.OfText(key), key));
+            return keys.Select(row => row.GetString(0)).Select(key => (Operand.OfKey.PrefixOf(key), key));
         }
 
         var sql = $"SELECT value, key {EntriesInRange} ORDER BY value {direction}, key {direction}";
@@ -96,8 +100,9 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
     }
 
     /// <summary>The first three values of a statement, for each range. A key is stored whole, and without the byte of its kind.</summary>
-    private IEnumerable<object?[]> RangesOf(Subject subject, ValueRanges values) => subject == Subject.Key
-        ? values.Intersect(ValueRanges.Texts).Ranges.Select(range => new object?[] { bucket, range.Low[1..], range.High[1..] })
+    private IEnumerable<object?[]> RangesOf(Subject subject, ValueSet values) => subject == Subject.Key
+        ? values.Intersect(Texts).Ranges
+            .Select(range => new object?[] { bucket, IndexValue.TextIn(range.Low), IndexValue.TextIn(range.High) })
         : values.Kept().Ranges.Select(range => new object?[] { Ids[subject], range.Low, range.High });
 
     private Dictionary<Subject, long> LoadIds() => file
@@ -120,11 +125,11 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
 
     private void AddEntries(string key, string text, Dictionary<Subject, long> ids)
     {
-        var json = JsonMembers.Parse(text);
+        var json = Encoding.UTF8.GetBytes(text);
         foreach (var (subject, id) in ids)
         {
-            foreach (var value in JsonMembers.ValuesIn(json, subject))
-                file.Execute("INSERT OR IGNORE INTO entries VALUES (?1, ?2, ?3)", id, key, SortValue.Kept(value));
+            foreach (var value in subject.ToOperand().ValuesIn(name: [], json))
+                file.Execute("INSERT OR IGNORE INTO entries VALUES (?1, ?2, ?3)", id, key, IndexValue.Kept(value).ToArray());
         }
     }
 

@@ -4,7 +4,7 @@ namespace GossipCluster.Offline.Storage;
 internal sealed partial class CopyFile
 {
     private const long ApplicationId = FileHeader.ApplicationId;
-    private const long Format = 2;
+    private const long Format = 3;
 
     private const string Format1 = """
         CREATE TABLE device (name TEXT NOT NULL, removed_start INTEGER NOT NULL);
@@ -32,7 +32,6 @@ internal sealed partial class CopyFile
         ALTER TABLE device ADD COLUMN has_deletions INTEGER NOT NULL DEFAULT 0;
         """;
 
-    // Version 0.6 can still open the file: its rows are only a cache, which each comparison checks.
     private const string PendingTable = """
         CREATE TABLE IF NOT EXISTS pending (
           bucket TEXT NOT NULL, key TEXT NOT NULL, tag INTEGER NOT NULL, json TEXT, checksum INTEGER NOT NULL, identity INTEGER,
@@ -55,11 +54,14 @@ internal sealed partial class CopyFile
 
         Execute(PendingTable);
         if (NumberOf("SELECT count(*) FROM sqlite_schema WHERE name = 'kept'") == 0) UpgradeToFormat2();
+
+        // Format 2 has other bytes for the values in its indexes. The next query builds those that it needs.
+        if (NumberOf("PRAGMA user_version") < Format) Execute($"DELETE FROM entries; DELETE FROM members; PRAGMA user_version = {Format}");
     }
 
     private void UpgradeToFormat2()
     {
-        Execute($"{AddedInFormat2} PRAGMA user_version = {Format}");
+        Execute(AddedInFormat2);
 
         // A damaged row throws, which undoes the upgrade.
         foreach (var bucket in Buckets()) new BucketFile(this, bucket).Load();

@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Client;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 
@@ -19,7 +20,7 @@ internal sealed class DocumentClass(Type type, DocumentJson json)
     /// <param name="edit">The edit.</param>
     public Refusal? Check(DocumentDraft draft, Step edit)
     {
-        var tokens = new ParsedEdit(edit).Steps.SelectMany(write => EditPointer.TokensOf(write.Pointer)).ToHashSet(StringComparer.Ordinal);
+        var tokens = edit.ParseEdit().Steps.SelectMany(write => JsonPointer.TokensOf(write.Pointer)).ToHashSet(StringComparer.Ordinal);
         if (ErrorOf(ExcerptOf(draft.Document, type, tokens)) is null) return null;
 
         draft.Undo();
@@ -60,7 +61,7 @@ internal sealed class DocumentClass(Type type, DocumentJson json)
 
         var members = value.AsObject();
         var kept = contract?.Kind == JsonTypeInfoKind.Dictionary
-            ? tokens.Select(EditPointer.Unescape).Distinct(StringComparer.Ordinal).Where(members.ContainsKey)
+            ? tokens.Select(JsonPointer.Unescape).Distinct(StringComparer.Ordinal).Where(members.ContainsKey)
             : members.Select(member => member.Key);
         return new JsonObject(kept.Select(name => KeyValuePair.Create(name, ExcerptOf(members[name], TypeOf(name), tokens))));
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 
@@ -70,7 +71,7 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
     private IEnumerable<EditStep> GuardedConstants(List<EditStep> steps) =>
         from constant in constants
         where constant.Value is not null
-        let pointer = $"/{EditPointer.Escape(constant.Key)}"
+        let pointer = $"/{JsonPointer.Escape(constant.Key)}"
         where steps.Exists(guard => guard.IsGuard && (guard.Pointer is [] || guard.IsWithin(pointer)))
         where shown?.All(member => !member.Key.Equals(constant.Key, StringComparison.OrdinalIgnoreCase)) == true
         select new EditStep(EditKind.Default, pointer, constant.Value);
@@ -101,7 +102,7 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
         var starts = BasicForm.MissingStarts(steps, writes);
         if (writes.Exists(IsDecimalIncrement) || starts.Exists(start => IsDecimal(start.Value))) return Fallback.Wait;
 
-        rewritten.RemoveAll(place => writes.Exists(write => write.IsWrite && EditPointer.IsWithin(place, write.Pointer)));
+        rewritten.RemoveAll(place => writes.Exists(write => write.IsWrite && JsonPointer.IsWithin(place, write.Pointer)));
         HashSet<string> guarded = [.. tested.Select(guard => guard.Pointer).Concat(adapted).Select(BasicPartOf)];
         guarded.UnionWith(mode == EditMode.LaterWins ? sums : rewritten);
         guarded.UnionWith(starts.Select(start => start.Pointer));

@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Client.Differences;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 
@@ -132,6 +132,6 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     private static IReadOnlyList<EditStep> Parse(DocumentSteps steps, JsonObject? initial)
     {
         if (initial is not null) steps.Default(string.Empty, initial);
-        return new ParsedEdit(Step.Edit(string.Empty, steps.Json)).Steps;
+        return Step.Edit(string.Empty, steps.Json).ParseEdit().Steps;
     }
 }

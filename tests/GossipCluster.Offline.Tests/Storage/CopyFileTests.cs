@@ -39,7 +39,7 @@ public sealed class CopyFileTests : DeviceTest
 
     [Theory]
     [InlineData("PRAGMA application_id = 0", "not an offline copy")]
-    [InlineData("PRAGMA user_version = 3", "newer version")]
+    [InlineData("PRAGMA user_version = 4", "newer version")]
     [InlineData("UPDATE changes SET json = replace(json, ':1}', ':7}')", "damaged")]
     [InlineData("UPDATE buckets SET json = '{}'", "damaged")]
     [InlineData("DELETE FROM device", "damaged")]

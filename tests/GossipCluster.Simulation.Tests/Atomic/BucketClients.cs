@@ -19,6 +19,8 @@ internal sealed class BucketClients(Random random) : IDecidingClients
     private readonly List<BucketCall> _calls = [];
     private readonly List<ExportReader> _exports = [];
 
+    public bool HasAtomicBucket => true;
+
     /// <summary>Less than a receipt lasts.</summary>
     public TimeSpan SkewMax => TimeSpan.FromMinutes(55);
 

@@ -14,7 +14,7 @@ public sealed class DisseminationSeedTests
         var count = Seeds.Setting("GOSSIPCLUSTER_SPREAD_SEEDS") ?? LongTests.Cases(30);
         var failures = new System.Collections.Concurrent.ConcurrentBag<string>();
 
-        Parallel.For(first, first + count, LowPriority.OneThreadPerCore, seed =>
+        Parallel.For(first, first + count, Seeds.OneThreadPerCore, seed =>
         {
             if (Run(seed) is { } failure) failures.Add(failure);
         });

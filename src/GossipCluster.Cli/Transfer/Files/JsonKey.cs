@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GossipCluster.Cli.DataTypes;
+using GossipCluster.Json;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -35,8 +36,7 @@ internal sealed class JsonKey(NameList names)
     private static IEnumerable<string> PathOf(string name)
     {
         if (!name.StartsWith('/')) return [name];
-        return name[1..].Split('/')
-            .Select(step => step.Replace("~1", "/", StringComparison.Ordinal).Replace("~0", "~", StringComparison.Ordinal));
+        return JsonPointer.TokensOf(name).Select(JsonPointer.Unescape);
     }
 
     private static IEnumerable<string> PartsOf(JsonElement value) => value.ValueKind switch

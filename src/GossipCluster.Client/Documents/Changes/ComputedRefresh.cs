@@ -2,7 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Client.Differences;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 

@@ -1,7 +1,7 @@
 using System.Linq.Expressions;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 

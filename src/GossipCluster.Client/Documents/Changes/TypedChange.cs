@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 

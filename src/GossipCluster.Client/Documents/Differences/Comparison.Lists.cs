@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client.Differences;
 

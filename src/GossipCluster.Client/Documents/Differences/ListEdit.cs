@@ -1,5 +1,5 @@
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client.Differences;
 

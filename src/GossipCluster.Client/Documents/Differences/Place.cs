@@ -1,5 +1,6 @@
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client.Differences;
 
@@ -19,7 +20,7 @@ internal readonly record struct Place(string Pointer, JsonElement Value)
 
     public bool IsRoot => Pointer.Length == 0;
 
-    public string Name => EditPointer.Unescape(Pointer[(Pointer.LastIndexOf('/') + 1)..]);
+    public string Name => JsonPointer.Unescape(Pointer[(Pointer.LastIndexOf('/') + 1)..]);
 
     public bool IsInElement => ElementMatch.IsIn(Pointer);
 
@@ -28,7 +29,7 @@ internal readonly record struct Place(string Pointer, JsonElement Value)
 
     public bool CanHave(JsonValueKind kind) => Value.IsMissing() || Value.ValueKind == kind;
 
-    public Place Member(string name, JsonElement value) => this with { Pointer = $"{Pointer}/{EditPointer.Escape(name)}", Value = value };
+    public Place Member(string name, JsonElement value) => this with { Pointer = $"{Pointer}/{JsonPointer.Escape(name)}", Value = value };
 
     /// <summary>Two devices may both start from a default, so they cannot expect its elements to be missing.</summary>
     public Place Element(ElementMatch match, JsonElement value) =>

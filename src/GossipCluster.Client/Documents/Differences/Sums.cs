@@ -1,5 +1,6 @@
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client.Differences;
 
@@ -19,7 +20,7 @@ internal static class Sums
         if (isCleared || (!place.Value.IsMissing() && NumberOf(place.Value) is null)) return null;
         if (NumberOf(before) is not { } old || NumberOf(after) is not { } sum) return null;
 
-        return sum.Plus(old with { Units = -old.Units }).TryAsAmount(out var amount) ? amount : null;
+        return (sum + old with { Units = -old.Units }).TryAsAmount(out var amount) ? amount : null;
     }
 
     /// <summary>A node of 0.5 adds only integers.</summary>

@@ -9,4 +9,4 @@ namespace GossipCluster.Client.Queries;
 /// <param name="Sum">The pointer of the member to add up, or null.</param>
 /// <param name="Defaults">What missing members of the order and the sum count as, by their pointers.</param>
 internal sealed record Search(
-    Condition Where, Condition Scope, IReadOnlyList<SortPart> Order, string? Sum, IReadOnlyDictionary<string, JsonElement> Defaults);
+    Clause Where, Clause Scope, IReadOnlyList<SortPart> Order, string? Sum, IReadOnlyDictionary<string, JsonElement> Defaults);

@@ -30,10 +30,10 @@ internal sealed record Discriminator(string Name, JsonElement[] Values, bool May
         derived.TypeDiscriminator is int number ? Scalars.Of(number) : Scalars.Of((string?)derived.TypeDiscriminator);
 
     /// <summary>The condition for the object at a pointer.</summary>
-    public Condition At(string pointer)
+    public Clause At(string pointer)
     {
         var member = new Subject(DocumentMember.PointerTo(pointer, Name));
-        return Condition.AnyOf(Condition.OneOf(member, Values), MayBeMissing ? new Condition.Missing(member) : Condition.False);
+        return Clause.AnyOf(Clause.OneOf(member, Values), MayBeMissing ? new Clause.Missing(member) : Clause.False);
     }
 
     public bool NamesOtherClass(JsonElement document) => document.ValueKind == JsonValueKind.Object

@@ -10,31 +10,31 @@ internal sealed class MemberTests(QueryMember member)
 {
     private readonly StoredForm _form = StoredForm.Of(member);
 
-    public Condition IsNull()
+    public Clause IsNull()
     {
-        var isNull = Condition.OneOf(member.Subject, _form.Null);
+        var isNull = Clause.OneOf(member.Subject, _form.Null);
 
         // An array equals null if one of its elements does.
-        return member.IsCollection ? Condition.AllOf(isNull, new Condition.SomeElement(member.Subject, Condition.True).Negated()) : isNull;
+        return member.IsCollection ? Clause.AllOf(isNull, new Clause.SomeElement(member.Subject, Clause.True).Negated()) : isNull;
     }
 
-    public Condition EqualTo(object? value)
+    public Clause EqualTo(object? value)
     {
         if (value is null) return IsNull();
 
         RequireComparable();
-        if (value is double.NaN or float.NaN || (value is string text && !HasCaseOfMember(text))) return Condition.False;
+        if (value is double.NaN or float.NaN || (value is string text && !HasCaseOfMember(text))) return Clause.False;
 
         var (json, error) = Nearest(value);
-        if (error != 0) return Condition.False;
+        if (error != 0) return Clause.False;
         return member.Type.IsEnum && !_form.IsVerbatim && ReadsAsNumber(value)
-            ? Condition.OneOf(member.Subject, json, StoredForm.NumberOf(value))
-            : Condition.OneOf(member.Subject, json);
+            ? Clause.OneOf(member.Subject, json, StoredForm.NumberOf(value))
+            : Clause.OneOf(member.Subject, json);
     }
 
-    public Condition Beyond(Side side, object? bound)
+    public Clause Beyond(Side side, object? bound)
     {
-        if (bound is null or double.NaN or float.NaN) return Condition.False;
+        if (bound is null or double.NaN or float.NaN) return Clause.False;
         if (member.Type.IsEnum && !_form.IsVerbatim && !member.Type.IsDefined(typeof(FlagsAttribute), inherit: false))
             return NamesBeyond(side, StoredForm.NumberOf(bound));
 
@@ -42,13 +42,13 @@ internal sealed class MemberTests(QueryMember member)
         if (bound is string text && !HasCaseOfMember(text)) throw Untranslatable.Because(member, "Give its bound in lower case too.");
 
         var (json, error) = Nearest(bound);
-        return new Condition.Bound(member.Subject, side with { IncludesBound = side.Admits(error) }, json);
+        return new Clause.Bound(member.Subject, side with { IncludesBound = side.Admits(error) }, json);
     }
 
-    public Condition StartsWith(string prefix)
+    public Clause StartsWith(string prefix)
     {
         RequireVerbatim();
-        return HasCaseOfMember(prefix) ? new Condition.Prefix(member.Subject, prefix) : Condition.False;
+        return HasCaseOfMember(prefix) ? new Clause.Prefix(member.Subject, prefix) : Clause.False;
     }
 
     public void RequireComparable()
@@ -90,11 +90,11 @@ internal sealed class MemberTests(QueryMember member)
     /// <summary>An enum with names also reads the numbers that were stored before it got its converter.</summary>
     private bool ReadsAsNumber(object value) => Equals(_form.TryRead(StoredForm.NumberOf(value)), AsMemberType(value));
 
-    private Condition NamesBeyond(Side side, JsonElement bound)
+    private Clause NamesBeyond(Side side, JsonElement bound)
     {
         var names = _form.EnumValues().Where(value => side.Admits(Scalars.Compare(StoredForm.NumberOf(value), bound)!.Value));
-        var numbers = _form.EnumValues().All(ReadsAsNumber) ? new Condition.Bound(member.Subject, side, bound) : Condition.False;
-        return Condition.AnyOf(Condition.OneOf(member.Subject, names.Select(_form.Write)), numbers);
+        var numbers = _form.EnumValues().All(ReadsAsNumber) ? new Clause.Bound(member.Subject, side, bound) : Clause.False;
+        return Clause.AnyOf(Clause.OneOf(member.Subject, names.Select(_form.Write)), numbers);
     }
 
     /// <summary>The closest value that the member can have, and how that compares with the given one.</summary>

@@ -7,7 +7,7 @@ namespace GossipCluster.Client.Queries;
 /// <param name="When">Tells this cause from the others.</param>
 /// <param name="Value">Undefined if it can vary, like a new id.</param>
 /// <param name="HasOwner">False if the class reads an object on the way to the member as null.</param>
-internal sealed record Absence(Condition When, JsonElement Value, bool HasOwner = true);
+internal sealed record Absence(Clause When, JsonElement Value, bool HasOwner = true);
 
 /// <summary>Turns conditions on the values that a class reads into conditions on what is stored.</summary>
 /// <remarks>
@@ -17,16 +17,16 @@ internal sealed record Absence(Condition When, JsonElement Value, bool HasOwner 
 internal static class MissingMembers
 {
     /// <summary>Tests of one member stay together, so that an index can narrow them.</summary>
-    public static Condition Resolve(Condition condition, IReadOnlyDictionary<string, DocumentMember> members)
+    public static Clause Resolve(Clause condition, IReadOnlyDictionary<string, DocumentMember> members)
     {
         if (OnlySubjectOf(condition) is { } only)
             return members.TryGetValue(only.Pointer, out var member) ? Resolve(condition, only, AbsencesOf(member)) : condition;
 
-        return condition is Condition.And all
-            ? ResolveParts(all.Parts, Condition.AllOf)
-            : ResolveParts(((Condition.Or)condition).Parts, Condition.AnyOf);
+        return condition is Clause.And all
+            ? ResolveParts(all.Parts, Clause.AllOf)
+            : ResolveParts(((Clause.Or)condition).Parts, Clause.AnyOf);
 
-        Condition ResolveParts(Condition[] parts, Func<IEnumerable<Condition>, Condition> combine) => combine(parts
+        Clause ResolveParts(Clause[] parts, Func<IEnumerable<Clause>, Clause> combine) => combine(parts
             .GroupBy(OnlySubjectOf)
             .SelectMany(group => group.Key is null ? group.ToArray() : [combine(group)])
             .Select(part => Resolve(part, members)));
@@ -36,15 +36,15 @@ internal static class MissingMembers
     {
         if (member.Parent is not { } parent) return [];
 
-        var isMissing = new Condition.Missing(new Subject(member.Pointer));
+        var isMissing = new Clause.Missing(new Subject(member.Pointer));
         var defaults = DefaultsOf(member);
-        if (parent.Parent is null) return defaults.ConvertAll(one => one with { When = Condition.AllOf(isMissing, one.When) });
+        if (parent.Parent is null) return defaults.ConvertAll(one => one with { When = Clause.AllOf(isMissing, one.When) });
 
         var owner = new Subject(parent.Pointer);
-        var isOwnerNull = Condition.OneOf(owner, Scalars.Null);
-        var isOnlyMissing = Condition.AllOf(isMissing, Condition.AnyOf(isOwnerNull, new Condition.Missing(owner)).Negated());
+        var isOwnerNull = Clause.OneOf(owner, Scalars.Null);
+        var isOnlyMissing = Clause.AllOf(isMissing, Clause.AnyOf(isOwnerNull, new Clause.Missing(owner)).Negated());
         var above = AbsencesOf(parent).Append(new Absence(isOwnerNull, Scalars.Null));
-        return [.. defaults.Select(one => one with { When = Condition.AllOf(isOnlyMissing, one.When) }), .. above.Select(Inside)];
+        return [.. defaults.Select(one => one with { When = Clause.AllOf(isOnlyMissing, one.When) }), .. above.Select(Inside)];
 
         Absence Inside(Absence outer) => outer.Value.ValueKind switch
         {
@@ -64,36 +64,36 @@ internal static class MissingMembers
             .DistinctBy(value => value.GetRawText(), StringComparer.Ordinal),
     ];
 
-    private static Subject? OnlySubjectOf(Condition condition) =>
+    private static Subject? OnlySubjectOf(Clause condition) =>
         condition.Tests().Select(test => test.Subject).Distinct().ToList() is [var only] ? only : null;
 
-    private static Condition Resolve(Condition condition, Subject subject, List<Absence> absences)
+    private static Clause Resolve(Clause condition, Subject subject, List<Absence> absences)
     {
         if (absences.Count == 0) return condition;
 
-        var isMissing = new Condition.Missing(subject);
-        var takesMissing = condition.Holds(_ => default);
-        var failing = absences.FindAll(absence => !condition.Holds(_ => absence.Value));
-        if (failing.Count == absences.Count) return takesMissing ? Condition.AllOf(condition, isMissing.Negated()) : condition;
+        var isMissing = new Clause.Missing(subject);
+        var takesMissing = condition.HoldsFor(default);
+        var failing = absences.FindAll(absence => !condition.HoldsFor(absence.Value));
+        if (failing.Count == absences.Count) return takesMissing ? Clause.AllOf(condition, isMissing.Negated()) : condition;
         if (failing.Count == 0 && takesMissing) return condition;
 
-        return Condition.AllOf([Condition.AnyOf(condition, isMissing), .. failing.Select(absence => absence.When.Negated())]);
+        return Clause.AllOf([Clause.AnyOf(condition, isMissing), .. failing.Select(absence => absence.When.Negated())]);
     }
 
     /// <summary>Each subclass can give an inherited member another default.</summary>
     private static List<Absence> DefaultsOf(DocumentMember member)
     {
-        if (member.Stored is not { } stored) return [new Absence(Condition.True, Value: default)];
-        if (member.Parent!.Contract.PolymorphismOptions is not { } hierarchy) return [new Absence(Condition.True, DefaultOf(stored))];
+        if (member.Stored is not { } stored) return [new Absence(Clause.True, Value: default)];
+        if (member.Parent!.Contract.PolymorphismOptions is not { } hierarchy) return [new Absence(Clause.True, DefaultOf(stored))];
 
         var kind = new Subject(DocumentMember.PointerTo(member.Parent.Pointer, hierarchy.TypeDiscriminatorPropertyName));
         var defaults = hierarchy.DerivedTypes
             .Where(derived => derived.TypeDiscriminator is not null)
             .Select(derived => new Absence(
-                Condition.OneOf(kind, Discriminator.ValueOf(derived)),
+                Clause.OneOf(kind, Discriminator.ValueOf(derived)),
                 DefaultOf(member.Json.ClassOf(derived.DerivedType).Find(stored.Name) ?? stored)))
             .ToList();
-        if (!member.Parent.Contract.Type.IsAbstract) defaults.Add(new Absence(new Condition.Missing(kind), DefaultOf(stored)));
+        if (!member.Parent.Contract.Type.IsAbstract) defaults.Add(new Absence(new Clause.Missing(kind), DefaultOf(stored)));
         return defaults;
     }
 

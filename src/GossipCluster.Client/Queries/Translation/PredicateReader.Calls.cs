@@ -24,7 +24,7 @@ internal sealed partial class PredicateReader
         _ => throw Untranslatable.Because(call, "The cluster knows no cultures or other comparers. Use Ordinal or OrdinalIgnoreCase."),
     };
 
-    private Condition Call(MethodCallExpression call)
+    private Clause Call(MethodCallExpression call)
     {
         var operands = OperandsOf(call);
         var isOfText = operands[0].Type == typeof(string);
@@ -37,14 +37,14 @@ internal sealed partial class PredicateReader
             ("Equals", [var comparer, var left, var right]) => AreEqual(left, right, ArgumentOf(comparer), call),
             ("StartsWith", [var text, var prefix]) when isOfText => StartsWith(text, prefix, how: null, call),
             ("StartsWith", [var text, var prefix, var how]) when isOfText => StartsWith(text, prefix, ArgumentOf(how), call),
-            ("IsNullOrEmpty", [var text]) => Condition.AnyOf(Equal(text, value: null), Equal(text, string.Empty)),
+            ("IsNullOrEmpty", [var text]) => Clause.AnyOf(Equal(text, value: null), Equal(text, string.Empty)),
             ("Contains" or "EndsWith", _) when isOfText =>
                 throw Untranslatable.Because(call, "There is no search inside a text. Use StartsWith, or store its words in a list."),
             ("Contains", [var collection, var item]) => Contains(collection, item, comparer: null, call),
             ("Contains", [var collection, var item, var comparer]) => Contains(collection, item, ArgumentOf(comparer), call),
             ("ContainsKey", [var entries, _]) when CapturedValues.IsValue(entries) =>
                 throw Untranslatable.Because(call, "Use Keys.Contains."),
-            ("ContainsKey", [var entries, var key]) => new Condition.Missing(Use(root.Find(entries).Entry(key)).Subject).Negated(),
+            ("ContainsKey", [var entries, var key]) => new Clause.Missing(Use(root.Find(entries).Entry(key)).Subject).Negated(),
             ("Any", [var collection]) => HasElements(collection),
             ("Any" or "Exists", [var collection, LambdaExpression predicate]) => Some(collection, predicate, expected: true),
             ("All" or "TrueForAll", [var collection, LambdaExpression predicate]) => Some(collection, predicate, expected: false).Negated(),
@@ -53,26 +53,26 @@ internal sealed partial class PredicateReader
         };
     }
 
-    private Condition AreEqual(Expression left, Expression right, object? how, Expression call)
+    private Clause AreEqual(Expression left, Expression right, object? how, Expression call)
     {
         var (named, value, _) = SidesOf(left, right, call);
         return Equal(named, value, IgnoresCase(how, call));
     }
 
-    private Condition StartsWith(Expression text, Expression prefix, object? how, Expression call)
+    private Clause StartsWith(Expression text, Expression prefix, object? how, Expression call)
     {
         var start = ArgumentOf(prefix)?.ToString() ?? throw Untranslatable.Because(call, "The prefix is null.");
         return Test(text, tests => tests.StartsWith(start), IgnoresCase(how, call));
     }
 
-    private Condition Contains(Expression collection, Expression item, object? comparer, Expression call)
+    private Clause Contains(Expression collection, Expression item, object? comparer, Expression call)
     {
         if (CapturedValues.IsValue(collection))
         {
             var list = CapturedValues.Of(collection);
             var values = CapturedValues.ElementsOf(list, call);
             var ignoresCase = IgnoresCase(comparer ?? CapturedValues.ComparerOf(list), call);
-            return Test(item, tests => Condition.AnyOf(values.Select(tests.EqualTo)), ignoresCase);
+            return Test(item, tests => Clause.AnyOf(values.Select(tests.EqualTo)), ignoresCase);
         }
 
         var member = Use(root.Find(collection));
@@ -82,12 +82,12 @@ internal sealed partial class PredicateReader
     }
 
     /// <summary>The condition that the predicate has the expected result for some element.</summary>
-    private Condition Some(Expression collection, LambdaExpression predicate, bool expected)
+    private Clause Some(Expression collection, LambdaExpression predicate, bool expected)
     {
         if (CapturedValues.IsValue(collection))
         {
             var values = CapturedValues.ElementsOf(CapturedValues.Of(collection), collection);
-            return Condition.AnyOf(values.Select(value => Read(Expecting(CapturedValues.Apply(predicate, value)))));
+            return Clause.AnyOf(values.Select(value => Read(Expecting(CapturedValues.Apply(predicate, value)))));
         }
 
         var member = Use(root.Find(collection));
@@ -97,14 +97,14 @@ internal sealed partial class PredicateReader
         Expression Expecting(Expression body) => expected ? body : Expression.Not(body);
     }
 
-    private Condition HasElements(Expression collection)
+    private Clause HasElements(Expression collection)
     {
         var element = root.Find(collection).Element();
-        return SomeElementOf(Use(element.Collection!), Condition.True);
+        return SomeElementOf(Use(element.Collection!), Clause.True);
     }
 
-    private static Condition SomeElementOf(QueryMember collection, Condition inner) =>
-        inner.IsFalse ? inner : new Condition.SomeElement(collection.Subject, inner);
+    private static Clause SomeElementOf(QueryMember collection, Clause inner) =>
+        inner.IsFalse ? inner : new Clause.SomeElement(collection.Subject, inner);
 
     private bool IsFrameworkCollection(Expression owner) => ClassReflection.IsOfFramework(owner.Type) && root.Find(owner).IsCollection;
 }

@@ -27,7 +27,7 @@ internal sealed partial class PredicateReader
 
     private static bool IsPredicate(Expression part) => part.Type == typeof(bool) && part.NodeType != ExpressionType.Coalesce;
 
-    private Condition Compare(BinaryExpression comparison)
+    private Clause Compare(BinaryExpression comparison)
     {
         var (named, value, isSwapped) = SidesOf(comparison.Left, comparison.Right, comparison);
         var side = SideOf(comparison, isSwapped);
@@ -41,32 +41,32 @@ internal sealed partial class PredicateReader
         return comparison.NodeType == ExpressionType.NotEqual ? Negate(condition) : condition;
     }
 
-    private Condition Equal(Expression named, object? value, bool ignoresCase = false)
+    private Clause Equal(Expression named, object? value, bool ignoresCase = false)
     {
         if (value is bool expected && IsPredicate(named)) return expected ? Read(named) : Negate(Read(named));
         return Test(named, tests => tests.EqualTo(value), ignoresCase);
     }
 
-    private Condition Beyond(Expression named, Side side, object? bound) => Test(named, tests => tests.Beyond(side, bound));
+    private Clause Beyond(Expression named, Side side, object? bound) => Test(named, tests => tests.Beyond(side, bound));
 
     /// <summary>Tests a member, which can have a fallback as in <c>x.Rank ?? 0</c>.</summary>
-    private Condition Test(Expression named, Func<MemberTests, Condition> test, bool ignoresCase = false)
+    private Clause Test(Expression named, Func<MemberTests, Clause> test, bool ignoresCase = false)
     {
         if (named is not BinaryExpression { NodeType: ExpressionType.Coalesce, Conversion: null } choice)
             return test(TestsOf(named, ignoresCase));
 
         var tests = TestsOf(choice.Left, ignoresCase);
-        if (tests.EqualTo(ArgumentOf(choice.Right)) is not Condition.In fallback)
+        if (tests.EqualTo(ArgumentOf(choice.Right)) is not Clause.In fallback)
             throw Untranslatable.Because(choice, "Compare the member with null instead.");
 
         var condition = test(tests);
-        return condition.Holds(_ => fallback.Values[0])
-            ? Condition.AnyOf(condition, tests.IsNull())
-            : Condition.AllOf(condition, tests.IsNull().Negated());
+        return condition.HoldsFor(fallback.Values[0])
+            ? Clause.AnyOf(condition, tests.IsNull())
+            : Clause.AllOf(condition, tests.IsNull().Negated());
     }
 
     /// <summary>Unlike the operators, these methods put null before all values.</summary>
-    private Condition CompareByMethod(MethodCallExpression call, Side? wanted)
+    private Clause CompareByMethod(MethodCallExpression call, Side? wanted)
     {
         var operands = OperandsOf(call);
         var isOrdinal = operands switch
@@ -82,12 +82,12 @@ internal sealed partial class PredicateReader
         if (isSwapped) side = side with { IsAbove = !side.IsAbove };
 
         var tests = TestsOf(named);
-        var values = value is null ? Condition.AllOf(Condition.Of(side.IsAbove), tests.IsNull().Negated()) : tests.Beyond(side, value);
-        return side.Admits(value is null ? 0 : -1) ? Condition.AnyOf(values, tests.IsNull()) : values;
+        var values = value is null ? Clause.AllOf(Clause.Of(side.IsAbove), tests.IsNull().Negated()) : tests.Beyond(side, value);
+        return side.Admits(value is null ? 0 : -1) ? Clause.AnyOf(values, tests.IsNull()) : values;
     }
 
     /// <summary>If an expression counts elements, the condition that it finds some.</summary>
-    private Condition? CountedBy(Expression count) => count switch
+    private Clause? CountedBy(Expression count) => count switch
     {
         UnaryExpression { NodeType: ExpressionType.ArrayLength } length => HasElements(length.Operand),
         MemberExpression { Member.Name: "Count" or "Length", Expression: { } owner } when IsFrameworkCollection(owner) =>
@@ -101,7 +101,7 @@ internal sealed partial class PredicateReader
         _ => null,
     };
 
-    private static Condition CompareCount(Condition hasElements, Side? side, object count, Expression whole) =>
+    private static Clause CompareCount(Clause hasElements, Side? side, object count, Expression whole) =>
         (side, Convert.ToInt64(count, CultureInfo.InvariantCulture)) switch
         {
             (null, 0) or ((IsAbove: false, IncludesBound: true), 0) or ((IsAbove: false, IncludesBound: false), 1) => hasElements.Negated(),

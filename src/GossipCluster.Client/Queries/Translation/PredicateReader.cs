@@ -14,10 +14,10 @@ internal sealed partial class PredicateReader(QueryMember root, List<QueryMember
     /// <exception cref="NotSupportedException">A part cannot be translated. The message has the cure.</exception>
     /// <remarks>An expression finds the operators of decimals by reflection, so trimming must keep them.</remarks>
     [DynamicDependency(DynamicallyAccessedMemberTypes.PublicMethods, typeof(decimal))]
-    public static Condition ReadAll(IEnumerable<LambdaExpression> predicates, DocumentJson json, List<QueryMember> used)
+    public static Clause ReadAll(IEnumerable<LambdaExpression> predicates, DocumentJson json, List<QueryMember> used)
     {
         var members = new Dictionary<string, DocumentMember>(StringComparer.Ordinal);
-        var all = Condition.True;
+        var all = Clause.True;
         foreach (var predicate in predicates)
         {
             var reader = new PredicateReader(QueryMember.DocumentOf(predicate, json), used) { Members = members };
@@ -27,11 +27,11 @@ internal sealed partial class PredicateReader(QueryMember root, List<QueryMember
         return MissingMembers.Resolve(all, members);
     }
 
-    private Condition ReadWhole(Expression body) => MissingMembers.Resolve(Read(body), Members);
+    private Clause ReadWhole(Expression body) => MissingMembers.Resolve(Read(body), Members);
 
-    private Condition Read(Expression part) => part switch
+    private Clause Read(Expression part) => part switch
     {
-        _ when CapturedValues.IsValue(part) => Condition.Of((bool)CapturedValues.Of(part)!),
+        _ when CapturedValues.IsValue(part) => Clause.Of((bool)CapturedValues.Of(part)!),
         BinaryExpression { NodeType: ExpressionType.AndAlso or ExpressionType.And } both => Both(Read(both.Left), both.Right),
         BinaryExpression { NodeType: ExpressionType.OrElse or ExpressionType.Or } either => Either(Read(either.Left), either.Right),
         BinaryExpression { NodeType: ExpressionType.Coalesce } flag => Equal(flag, value: true),
@@ -47,29 +47,29 @@ internal sealed partial class PredicateReader(QueryMember root, List<QueryMember
         _ => TestsOf(part).EqualTo(true),
     };
 
-    private Condition Both(Condition left, Expression right) => left.IsFalse ? left : Condition.AllOf(left, Read(right));
+    private Clause Both(Clause left, Expression right) => left.IsFalse ? left : Clause.AllOf(left, Read(right));
 
     /// <summary>In <c>filter == null || x.Name == filter.Name</c>, the right side must not be evaluated without a filter.</summary>
-    private Condition Either(Condition left, Expression right) => left.IsTrue ? left : Condition.AnyOf(left, Read(right));
+    private Clause Either(Clause left, Expression right) => left.IsTrue ? left : Clause.AnyOf(left, Read(right));
 
-    private Condition Choose(Condition test, ConditionalExpression choice) =>
-        Condition.AnyOf(Both(test, choice.IfTrue), Both(test.Negated(), choice.IfFalse));
+    private Clause Choose(Clause test, ConditionalExpression choice) =>
+        Clause.AnyOf(Both(test, choice.IfTrue), Both(test.Negated(), choice.IfFalse));
 
     /// <summary>"Is false" fixes a member of an index, so that the next one gives the order. "Is not true" does not.</summary>
-    private Condition Negate(Condition condition) => condition switch
+    private Clause Negate(Clause condition) => condition switch
     {
-        Condition.And all => Condition.AnyOf(all.Parts.Select(Negate)),
-        Condition.Or any => Condition.AllOf(any.Parts.Select(Negate)),
-        Condition.In { Values: [{ ValueKind: JsonValueKind.True or JsonValueKind.False } flag], Subject: var subject }
-            when Members[subject.Pointer].Contract.Type == typeof(bool) => Condition.OneOf(subject, Scalars.Of(!flag.GetBoolean())),
+        Clause.And all => Clause.AnyOf(all.Parts.Select(Negate)),
+        Clause.Or any => Clause.AllOf(any.Parts.Select(Negate)),
+        Clause.In { Values: [{ ValueKind: JsonValueKind.True or JsonValueKind.False } flag], Subject: var subject }
+            when Members[subject.Pointer].Contract.Type == typeof(bool) => Clause.OneOf(subject, Scalars.Of(!flag.GetBoolean())),
         _ => condition.Negated(),
     };
 
-    private Condition IsOfClass(TypeBinaryExpression test)
+    private Clause IsOfClass(TypeBinaryExpression test)
     {
         var member = Use(root.Find(test.Expression));
         if (test.TypeOperand.IsAssignableFrom(member.Type))
-            return member is { Collection: null, Place.Parent: null } ? Condition.True : new MemberTests(member).IsNull().Negated();
+            return member is { Collection: null, Place.Parent: null } ? Clause.True : new MemberTests(member).IsNull().Negated();
         if (Discriminator.Of(test.TypeOperand, member.Place.Json) is not { MayBeMissing: false } discriminator)
             throw Untranslatable.Because(test, $"Give {member.Type.Name} a [JsonDerivedType] for {test.TypeOperand.Name}.");
 

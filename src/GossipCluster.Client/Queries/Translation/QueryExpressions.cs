@@ -39,7 +39,7 @@ internal sealed record QueryExpressions(Type Class, DocumentJson Json)
 
         // The default must not count where the member is missing for another cause, such as a parent that is null.
         defaults[added.Place.Pointer] = amounts[0];
-        var scope = Condition.AllOf([Scope.ToCondition(), .. absences[false].Select(one => one.When.Negated())]);
+        var scope = Clause.AllOf([Scope.ToCondition(), .. absences[false].Select(one => one.When.Negated())]);
         return new Search(where, scope, order, added.Place.Pointer, defaults);
 
         Subject SubjectOf(LambdaExpression? selector)

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Conflicts;
@@ -47,7 +47,7 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         _ => [],
     };
 
-    private static IReadOnlyList<EditStep> PartsOf(Step step) => step.Kind == StepKind.Edit ? new ParsedEdit(step).Steps : [];
+    private static IReadOnlyList<EditStep> PartsOf(Step step) => step.Kind == StepKind.Edit ? step.ParseEdit().Steps : [];
 
     private static bool RemovesElement(EditStep part) =>
         part.Kind == EditKind.Remove && ElementMatch.IsToken(part.Pointer.AsSpan(part.Pointer.LastIndexOf('/') + 1));
@@ -103,7 +103,7 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         if (stored.ViewOf(key) is not { } present || stored.Confirmed.Find(key) is { IsTooLarge: true }) return null;
 
         var first = stored.Outbox.Failed[changes.First(change => change.StepsOn(key).Any()).Id];
-        var initial = opening.Kind == StepKind.Edit ? new ParsedEdit(opening).Initial : null;
+        var initial = opening.Kind == StepKind.Edit ? opening.ParseEdit().Initial : null;
         if ((stored.Starts.Of(first, key) ?? initial) is not { } before) return null;
 
         // Later changes of the device that were applied belong to all versions, or choosing one would undo them.

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Conflicts;
@@ -13,7 +13,7 @@ internal sealed record RefusedWrite(Step Step, IReadOnlyList<string> Overwritten
     /// <summary>True if a repeat of the step would undo a later change.</summary>
     public bool IsOvertaken => Overwritten.Count > 0 && Step.Kind switch
     {
-        StepKind.Edit => new ParsedEdit(Step).Steps.Any(part => part.IsWrite && IsOverwritten(part)),
+        StepKind.Edit => Step.ParseEdit().Steps.Any(part => part.IsWrite && IsOverwritten(part)),
         _ => Step.Kind == StepKind.Put,
     };
 
@@ -44,7 +44,7 @@ internal sealed record DocumentConflict(
         if (!write.IsOvertaken && draft.Apply(write.Step, checksGuards: false) is null) return;
         if (write.Step.Kind != StepKind.Edit) return;
 
-        var parts = new ParsedEdit(write.Step).Steps.Where(part => !part.IsGuard && !write.IsOverwritten(part));
+        var parts = write.Step.ParseEdit().Steps.Where(part => !part.IsGuard && !write.IsOverwritten(part));
         foreach (var part in parts.OrderBy(part => part.Kind != EditKind.Default))
             draft.Apply(Step.Edit(Key, EditStep.JsonOf([part])), checksGuards: false);
     }

@@ -1,4 +1,4 @@
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Recovery;
@@ -43,7 +43,7 @@ internal sealed class WriteOrder
     {
         StepKind.Number => [],
         StepKind.Edit =>
-            from write in new ParsedEdit(step).Steps
+            from write in step.ParseEdit().Steps
             where write.IsWrite
             select (string.Join('/', write.Pointer.Split('/').Take(2)), write.Kind is EditKind.Increment or EditKind.Append),
         _ => [(WholeDocument, false)],

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using GossipCluster.Client.Differences;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client.Tests.Documents.Differences;
 

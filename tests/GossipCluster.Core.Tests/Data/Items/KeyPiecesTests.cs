@@ -2,7 +2,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
-using GossipCluster.Core.Tests.Data.Redis;
+using GossipCluster.Redis.Tests;
 using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Core.Tests.Data.Items;

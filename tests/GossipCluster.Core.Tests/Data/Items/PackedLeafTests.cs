@@ -1,7 +1,7 @@
 using CsCheck;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Tests.Data.Documents;
+using GossipCluster.Documents.Tests.Data;
 
 namespace GossipCluster.Core.Tests.Data.Items;
 

@@ -1,4 +1,4 @@
-using GossipCluster.Core.Tests.Data.Redis;
+using GossipCluster.Redis.Tests;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
 

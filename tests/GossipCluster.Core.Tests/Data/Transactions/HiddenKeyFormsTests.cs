@@ -4,7 +4,7 @@ using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Slicing;
-using GossipCluster.Core.Tests.Data.Devices;
+using GossipCluster.Documents.Tests.Devices;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Atomic;
 using GossipCluster.Documents.Devices;

@@ -4,7 +4,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
-using GossipCluster.Core.Tests.Data.Redis;
+using GossipCluster.Redis.Tests;
 
 namespace GossipCluster.Core.Tests.Data.Types;
 

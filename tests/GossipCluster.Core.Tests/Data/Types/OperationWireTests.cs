@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Modules;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Atomic;
+using GossipCluster.Documents.Tests.Devices;
 using GossipCluster.Redis;
 using GossipCluster.Redis.Atomic;
 
@@ -59,7 +60,7 @@ public sealed class OperationWireTests
                 new BatchStep("b", new Operation.Conditional(Inner: null), TimeToLive: null, ReturnsValue: false),
             ]),
         new FindDuplicates("unique(/mail)", previous: default),
-        .. Devices.DeviceFormsTests.Operations,
+        .. DeviceSamples.Operations,
     ];
 
     [Fact]

@@ -11,6 +11,7 @@ using GossipCluster.Documents.Devices;
 using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Queries;
 using GossipCluster.Documents.Shards;
+using GossipCluster.Json.Conditions;
 using GossipCluster.Redis;
 using GossipCluster.Redis.Atomic;
 

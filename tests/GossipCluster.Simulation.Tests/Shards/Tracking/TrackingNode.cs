@@ -6,7 +6,7 @@ using GossipCluster.Redis.Tracking;
 namespace GossipCluster.Simulation.Tests.Shards.Tracking;
 
 /// <summary>The tracker of one incarnation of a node, with the real feed. One of its two clients has a prefix.</summary>
-internal sealed class TrackingNode : IFeedReader
+internal sealed class TrackingNode : IOwnFeedReader
 {
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
 

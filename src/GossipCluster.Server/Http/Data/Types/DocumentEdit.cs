@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Documents.Data;
@@ -16,7 +16,7 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
     private readonly StepTree _steps = new();
     private readonly List<Placement> _placements = [];
     private readonly List<Expectation> _expected = [];
-    private JsonPointer _place;
+    private SentPointer _place;
     private Placement _entry = EmptyEntry;
     private bool _isLocal;
 
@@ -29,9 +29,9 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         return new EditDocument(_steps.Root()) { Expect = _expected, IsLocal = _isLocal };
     }
 
-    protected override void TakeRoot() => _place = JsonPointer.Root;
+    protected override void TakeRoot() => _place = SentPointer.Root;
 
-    protected override void TakePointer(ref OperationParser json) => _place = JsonPointer.Read(ref json);
+    protected override void TakePointer(ref OperationParser json) => _place = SentPointer.Read(ref json);
 
     protected override void TakeStep(ref OperationParser json, EditPart part)
     {
@@ -105,7 +105,7 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
     }
 
     private static ElementSelector? ReadSelector(ref OperationParser parser) =>
-        parser.Token == JsonTokenType.Null ? null : JsonPointer.ReadSelector(ref parser, parser.Text());
+        parser.Token == JsonTokenType.Null ? null : SentPointer.ReadSelector(ref parser, parser.Text());
 
     private Expectation ReadGuard(ref OperationParser parser, EditKind kind) => kind switch
     {

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Documents.Data;

@@ -1,5 +1,5 @@
 using System.Text;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Node.Http.Messages;
 
@@ -50,10 +50,10 @@ internal static class DocumentRefusals
     public static Refusal BadMatch(ReadOnlySpan<byte> token) => new(
         400, "bad-pointer", $$"""{{Quote(token)}} is no match. Write ~= and JSON, as in ~="new", ~="new"#2 or ~={"id":7}.""");
 
-    public static Refusal Contradiction(JsonPointer one, JsonPointer other) => new(
+    public static Refusal Contradiction(SentPointer one, SentPointer other) => new(
         400, "bad-pointer", $"The pointers {Quote(one.Text.Span)} and {Quote(other.Text.Span)} take one value for an object and an array.");
 
-    public static Refusal Overlap(JsonPointer one, JsonPointer other) => new(
+    public static Refusal Overlap(SentPointer one, SentPointer other) => new(
         400, "bad-pointer", $"The pointers {Quote(one.Text.Span)} and {Quote(other.Text.Span)} overlap. Change each member only once.");
 
     public static Refusal LargeValue(int bytesMax) =>

@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
-using GossipCluster.Client.Edits;
+using GossipCluster.Json;
+using GossipCluster.Json.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Node.Http.Messages;
@@ -137,7 +138,7 @@ internal ref struct OperationParser : IJsonTokens
     public ReadOnlyMemory<byte> Text()
     {
         if (!_reader.ValueIsEscaped) return _body.Slice((int)Start + 1, _reader.ValueSpan.Length);
-        if (JsonText.Unescape(_reader.ValueSpan) is { } text) return text;
+        if (SentText.Unescape(_reader.ValueSpan) is { } text) return text;
         Fail(Refusal.LoneSurrogate);
         return default;
     }
@@ -201,7 +202,7 @@ internal ref struct OperationParser : IJsonTokens
         // If the value is a member name, a colon follows, at which this reader would fail. So it skips only objects and arrays.
         if (shown.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray) shown.Skip();
         var to = shown.TokenType is JsonTokenType.String ? from + shown.ValueSpan.Length + 2 : shown.BytesConsumed;
-        _refusal = Refusal.BadOperation(type, JsonText.Compact(rest[(int)from..(int)to]));
+        _refusal = Refusal.BadOperation(type, SentText.Compact(rest[(int)from..(int)to]));
         return Operation.Delete.Instance;
     }
 

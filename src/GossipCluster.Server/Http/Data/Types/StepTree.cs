@@ -11,7 +11,7 @@ internal sealed class StepTree
 {
     private readonly List<Change> _changes = [];
 
-    public void Add(JsonPointer place, DocumentStep step) => _changes.Add(new Change(place, step));
+    public void Add(SentPointer place, DocumentStep step) => _changes.Add(new Change(place, step));
 
     /// <summary>Returns a refusal if two changes do not fit together.</summary>
     public Refusal? Sort()
@@ -64,7 +64,7 @@ internal sealed class StepTree
         _ => throw new UnreachableException($"{then.GetType().Name} cannot follow {first.GetType().Name}."),
     };
 
-    private readonly record struct Change(JsonPointer Place, DocumentStep Step)
+    private readonly record struct Change(SentPointer Place, DocumentStep Step)
     {
         /// <summary>The order of the changes at one place.</summary>
         private int Order => Step switch
@@ -76,7 +76,7 @@ internal sealed class StepTree
 
         public static int Compare(Change one, Change other)
         {
-            var order = JsonPointer.Compare(one.Place, other.Place);
+            var order = SentPointer.Compare(one.Place, other.Place);
             return order != 0 ? order : one.Order.CompareTo(other.Order);
         }
 

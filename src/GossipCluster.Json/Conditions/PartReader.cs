@@ -1,0 +1,103 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+
+namespace GossipCluster.Json.Conditions;
+
+/// <summary>Reads the parts in the name of an index, or in an order. It throws <see cref="FormatException"/>.</summary>
+/// <remarks>
+/// <code>
+/// parts   := part ("," part)*
+/// part    := operand | "desc(" operand ")"
+/// operand := pointer | "lower(" pointer ")" | "$key"
+/// </code>
+/// A pointer with one of the delimiters is written as a JSON string.
+/// </remarks>
+internal sealed class PartReader(string text)
+{
+    private static readonly SearchValues<char> Delimiters = SearchValues.Create(",()\" ");
+
+    /// <summary>The text that was not read yet.</summary>
+    public string Rest { get; private set; } = text.TrimStart();
+
+    public static string Spell(string pointer) =>
+        pointer.AsSpan().ContainsAny(Delimiters) ? $"\"{JsonEncodedText.Encode(pointer)}\"" : pointer;
+
+    public bool TryTake(string word)
+    {
+        if (!Rest.StartsWith(word, StringComparison.Ordinal)) return false;
+
+        Skip(word.Length);
+        return true;
+    }
+
+    public void Take(string word)
+    {
+        if (!TryTake(word)) throw Expected($"'{word}'");
+    }
+
+    public void End()
+    {
+        if (Rest.Length > 0) throw Expected("the end");
+    }
+
+    /// <summary><paramref name="partOf"/> gets each operand, and whether it descends.</summary>
+    public List<T> ReadParts<T>(int countMax, Func<Operand, bool, T> partOf)
+    {
+        List<T> parts = [ReadPart(partOf)];
+        while (TryTake(","))
+        {
+            if (parts.Count == countMax) throw new FormatException($"it has more than {countMax} members");
+            parts.Add(ReadPart(partOf));
+        }
+
+        return parts;
+    }
+
+    /// <summary>The empty pointer, which names an element itself, is allowed only inside a condition on elements.</summary>
+    public Operand ReadOperand(bool mayBeEmpty = false)
+    {
+        if (TryTake(Operand.KeyName)) return Operand.OfKey;
+
+        var ignoresCase = TryTake("lower(");
+        var member = new IndexedMember(ReadPointer(mayBeEmpty));
+        if (ignoresCase) Take(")");
+        return new Operand(member, ignoresCase);
+    }
+
+    private T ReadPart<T>(Func<Operand, bool, T> partOf)
+    {
+        var isDescending = TryTake("desc(");
+        var operand = ReadOperand();
+        if (isDescending) Take(")");
+        return partOf(operand, isDescending);
+    }
+
+    private string ReadPointer(bool mayBeEmpty)
+    {
+        var length = Rest.AsSpan().IndexOfAny(Delimiters) is >= 0 and var end ? end : Rest.Length;
+        var pointer = Rest.StartsWith('"') ? Unquote(out length) : Rest[..length];
+        if (!JsonPointer.IsValid(pointer) && !(mayBeEmpty && pointer.Length == 0)) throw Expected("a JSON pointer such as /customer");
+
+        Skip(length);
+        return pointer;
+    }
+
+    private string Unquote(out int length)
+    {
+        try
+        {
+            var json = JsonText.FirstTokenOf(Encoding.UTF8.GetBytes(Rest));
+            length = Encoding.UTF8.GetCharCount(json.ValueSpan) + 2;
+            return json.GetString()!;
+        }
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
+        {
+            throw Expected("a JSON string");
+        }
+    }
+
+    private void Skip(int length) => Rest = Rest[length..].TrimStart();
+
+    private FormatException Expected(string what) => new(Rest.Length == 0 ? $"it ends before {what}" : $"expected {what} at '{Rest}'");
+}
