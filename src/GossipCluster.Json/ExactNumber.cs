@@ -56,7 +56,7 @@ internal readonly record struct ExactNumber(BigInteger Units, int Places)
     public static ExactNumber? ParseAny(ReadOnlySpan<byte> json) =>
         JsonText.IntegerOf(json) is { } integer ? new ExactNumber(integer, 0) : Read(json)?.WithoutExponent;
 
-    /// <summary>The sum of a value or of its elements; null if one of them is neither a number nor null. A missing value adds nothing.</summary>
+    /// <summary>The sum of a value or of its elements; null if one is neither a number nor null. A missing value adds nothing.</summary>
     public static ExactNumber? SumOf(ReadOnlyMemory<byte> json)
     {
         var sum = default(ExactNumber);

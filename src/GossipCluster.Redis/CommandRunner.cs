@@ -92,7 +92,7 @@ internal sealed class CommandRunner(
             {
                 try
                 {
-                    reply = await Run(key, run.Commands[count - first], run.OnlyReads || !key.IsStaged);
+                    reply = await Run(key, run.Step, run.Commands[count - first], run.OnlyReads || !key.IsStaged);
                 }
                 catch (RedisCommandException failure)
                 {
@@ -141,10 +141,10 @@ internal sealed class CommandRunner(
         return Run(key.Restart(key.IsStaged ? _start : key.View.Tree, run), run, (place, stop.Reply));
     }
 
-    private static Sliced<RedisReply> Run(KeyDraft key, IReadOnlyList<ReadOnlyMemory<byte>> words, bool onlyReads)
+    private static Sliced<RedisReply> Run(KeyDraft key, KeyCommand? step, IReadOnlyList<ReadOnlyMemory<byte>> words, bool onlyReads)
     {
         key.Args.Start(words);
-        if (words is not [var name, ..] || KeyCommand.Find(name.Span) is not { } command || (onlyReads && command.Use != KeyUse.Read))
+        if ((step ?? RunCommands.CommandOf(words)) is not { } command || (onlyReads && command.Use != KeyUse.Read))
             throw new RedisCommandException($"ERR The node that has this key does not know '{key.Args.Name}'. {KeyCommand.Upgrade}");
 
         key.HasCondition |= command.Decides;

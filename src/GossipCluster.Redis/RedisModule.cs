@@ -4,7 +4,6 @@ using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Modules;
 using GossipCluster.Core.Shards.Atomic;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Requests;

@@ -42,6 +42,9 @@ public sealed record RunCommands(
     /// <summary>The size of one reply. It has no form on the wire: only replies that stay on their node can be larger.</summary>
     internal long ReplyBytesMax { get; init; } = KeyCommand.ReplyBytesMax;
 
+    /// <summary>In an atomic bucket: the command itself, which can hold arguments that were read already. It is not on the wire.</summary>
+    internal KeyCommand? Step { get; init; }
+
     /// <summary>True in an atomic bucket whose voters are full. It has no form on the wire either.</summary>
     internal bool IsMemoryFull { get; init; }
 

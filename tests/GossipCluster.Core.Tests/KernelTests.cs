@@ -56,6 +56,10 @@ public sealed class KernelTests
         Assert.DoesNotContain(referenced.Concat(friends), name => name is "GossipCluster.Documents" or "GossipCluster.Redis");
     }
 
+    /// <summary>Neither assembly references the other, so each has this limit.</summary>
+    [Fact]
+    public void The_kernel_and_the_rules_of_JSON_allow_the_same_depth() => Assert.Equal(OperationLimits.DepthMax, Json.JsonText.NestingMax);
+
     [Fact]
     public void Replicas_requests_and_consensus_name_no_data_type_and_none_of_its_operations()
     {

@@ -15,7 +15,8 @@ internal static class CommandShortcuts
     {
         var words = command.Split(' ');
         var run = new RunCommands([Operation.Utf8(words)], KeyCommand.All[words[0]].Use == KeyUse.Read, r, Seed: 1);
-        return scenario.World.Write(client, key, DataType.Map, run, timeout: Scenario.Timeout, timeToLive: new TimeToLive(TimeToLive.Never));
+        var forever = new TimeToLive(TimeToLive.Never);
+        return scenario.World.Write(client, key, DataType.Map, run, timeout: Scenario.Timeout, timeToLive: forever);
     }
 
     /// <summary>Sends commands, and waits for the reply.</summary>

@@ -1,9 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
-using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Metadata;
 

@@ -33,7 +33,8 @@ internal sealed record IndexEntry(string Type, string Index, bool Exists)
         foreach (var (_, index, exists) in entries.Where(entry => entry.Type == stored.Name))
         {
             // The entry may be meant for a type of the same name that has lost against this one.
-            var fits = new IndexList([index]).ConflictWith(stored.DataType) is null && (stored.IsAtomic || !IndexDefinition.IsUnique(index));
+            var fits = new IndexList([index]).ConflictWith(stored.DataType) is null
+                && (stored.IsAtomic || !IndexDefinition.IsUnique(index));
             if (!exists) names.Remove(index);
             else if (fits && !names.Contains(index)) names.Add(index);
         }

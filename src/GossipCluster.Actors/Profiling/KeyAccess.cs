@@ -2,7 +2,6 @@ using System.Text;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Documents.Devices;
 using GossipCluster.Redis;
 using GossipCluster.Redis.Atomic;
@@ -84,7 +83,7 @@ internal readonly record struct KeyAccess(Key Key, string Command, bool IsRead)
         "SCAN.DELETE" => "FLUSHDB",
         "KEYS.READY" => "BLPOP",
         "PENDING.ASK" or "PENDING.PLACE" or "PENDING.WITHDRAW" => "BLMOVE",
-        "X.AFTER" or "X.GET" or "X.LAST" => "XREAD",
+        "X.GET" or "X.LAST" => "XREAD",
         _ => command.IndexOf('.', StringComparison.Ordinal) is > 0 and var dot ? command[..dot] : command,
     };
 

@@ -1,7 +1,6 @@
 using GossipCluster.Actors.Links;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Profiling;
 
 namespace GossipCluster.Actors.Profiling;
 

@@ -4,7 +4,6 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Profiling;

@@ -9,10 +9,10 @@ namespace GossipCluster.Actors.Queries;
 /// <summary>Carries out the steps of a <see cref="QueryCoordination"/>. It is no part of a shard, because a query needs them all.</summary>
 /// <param name="scanAll">Passes a scan to all shards. Returns null if one has stopped.</param>
 /// <param name="search">Passes a search to its shard. Returns null if that has stopped.</param>
-/// <param name="decide">Runs a command.</param>
+/// <param name="decide">Asks an atomic bucket.</param>
 internal sealed class QueryRunner(
     Func<QueryStep.Scan, Task<ScanResult[]?>> scanAll, Func<SearchOrder, TimeSpan, Task<Findings?>> search,
-    Func<WriteCommand, ValueTask<WriteReply>> decide)
+    Func<DecidedRead, Task<ReadReply>> decide)
 {
     public async Task<QueryReply> RunAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel)
     {

@@ -34,7 +34,7 @@ public sealed class NodeStore : IStore
         _purges = new StorePurges(_shards);
         _offered = new OfferedTypes(schema);
         _queries = new QueryRunner(
-            scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Find<Surveys>().Begin(reply, scan)), SearchAsync, WriteAsync);
+            scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Find<Surveys>().Begin(reply, scan)), SearchAsync, DecideAsync);
         Sizes = new StoreSizes(() => _shards.AskAllAsync<Sizes>((parts, reply) => parts.Sizes.Begin(reply)), TimeProvider.System);
     }
 
@@ -128,6 +128,8 @@ public sealed class NodeStore : IStore
     /// <inheritdoc/>
     public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
         _queries.RunAsync(query, read, cancel);
+
+    private async Task<ReadReply> DecideAsync(DecidedRead read) => DecidedRead.ReplyOf(await WriteAsync(read.ToDecision()));
 
     private Task<Findings?> SearchAsync(SearchOrder order, TimeSpan timeout) => _shards.Current is { TakesRequests: true } state
         ? _shards.AskAsync<Findings>(state, order.Address.Partition, (parts, reply) => parts.Find<Searches>().Begin(reply, order, timeout))

@@ -2,7 +2,6 @@ using System.Text.Json;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Client;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Cli.Backup;
 

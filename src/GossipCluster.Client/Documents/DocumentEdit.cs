@@ -129,7 +129,7 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
         _checks.AddTo(steps, plan, form, _runs);
         var needsTag = options.Mode == EditMode.IfUnchanged && _writing.IfMatch is null or "*";
         var writing = needsTag ? _writing with { IfMatch = read.ETag ?? string.Empty } : _writing;
-        var written = await SendAsync(steps, plan, writing, cancel);
+        var written = await OlderNodes.SendAsync(client, steps, sent => SendAsync(sent, plan, writing, cancel));
         var value = written.Value.ValueKind == JsonValueKind.Object ? json.Read<T>(written.Value, Name) : edited;
         return new Datum<T>(Exists: true, value, written.Context) { ETag = written.ETag };
     }

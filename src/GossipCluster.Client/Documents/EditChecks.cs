@@ -33,8 +33,8 @@ internal sealed class EditChecks(EditMode mode)
             steps.CheckLocally();
         }
 
-        // The document is no array, so this guard holds. But a node of 0.5 refuses its match, and the edit then assigns the value.
-        if (plan.ReplacesNull) steps.ExpectMissing("/~=null");
+        // What a default over null does depends on the stored value.
+        if (plan.ReplacesNull) steps.WantsFirstPrimary = true;
         if (plan.ReplacesNull && mode == EditMode.LaterWins) steps.CheckLocally();
         if (mode is EditMode.LaterWins or EditMode.IfUnchanged) return;
 
@@ -50,20 +50,17 @@ internal sealed class EditChecks(EditMode mode)
         }
 
         var extended = plan.Checks.Where(check => check.Kind == CheckKind.Extended && form != StepForm.Older).Take(Check.CountMax).ToList();
-        foreach (var (list, _, _) in extended) ExpectInTurn(steps, list);
-        if (checks.Count + extended.Count > 0 && _deciding.Count == 0) steps.CheckLocally();
+        foreach (var (list, _, _) in extended) steps.ExpectPresent(list.Pointer);
+        if (_deciding.Count > 0 || checks.Count + extended.Count == 0) return;
+
+        // Any primary would check the presence alone. Only the first one knows of an edit that has just removed the list.
+        steps.CheckLocally();
+        if (checks.Count == 0) steps.WantsFirstPrimary = true;
     }
 
     /// <summary>True if this document fails one of the checks for which the last attempt needed a majority.</summary>
     public bool FailsDeciding(JsonElement document) =>
         _deciding.Exists(check => !ValueAt(check.Place.Pointer, document).IsSame(check.Place.Stored));
-
-    /// <summary>Any primary would check the presence alone. The second guard always holds, but sends the edit to the first one.</summary>
-    private static void ExpectInTurn(DocumentSteps steps, Place list)
-    {
-        steps.ExpectPresent(list.Pointer);
-        steps.ExpectMissing($"{list.Pointer}/-");
-    }
 
     private static JsonElement ValueAt(string pointer, JsonElement document) =>
         pointer.Split('/').Skip(1).Aggregate(document, (value, name) => value.Member(JsonPointer.Unescape(name)));

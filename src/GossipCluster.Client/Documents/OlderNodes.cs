@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 
@@ -12,30 +13,55 @@ internal enum StepForm
     Older,
 }
 
-/// <summary>Sends the steps of version 0.5 while a cluster has a node of that version.</summary>
+/// <summary>Sends older forms of an edit while a cluster has a node that refuses the current one.</summary>
 internal static class OlderNodes
 {
+    // A document is no array, so this guard always holds. Like all guards, it brings an edit to the first primary.
+    private const string NoElement = "/~=null";
+
     // Older steps check less, so the client should soon notice that the upgrade is complete. A try costs one refused request.
     private static readonly TimeSpan MemoryMax = TimeSpan.FromSeconds(2);
 
-    private static readonly ConditionalWeakTable<IGossipCluster, StrongBox<long>> RefusedAt = [];
+    private static readonly Refusals OfSteps = new();
+    private static readonly Refusals OfFirstPrimary = new();
 
-    /// <summary>Sends the current form, and the older one if the cluster refuses that or has just done so.</summary>
-    /// <remarks>Such a cluster has refused every attempt, including one whose answer was lost. So at most one form takes effect.</remarks>
-    public static async Task<TResult> SendAsync<TResult>(IGossipCluster client, Func<StepForm, Task<TResult>> send)
+    /// <summary>Sends the current steps, or those of version 0.5.</summary>
+    public static Task<TResult> SendAsync<TResult>(IGossipCluster client, Func<StepForm, Task<TResult>> send) =>
+        OfSteps.SendAsync(client, () => send(StepForm.Current), () => send(StepForm.Older));
+
+    /// <summary>Sends steps that may ask for the first primary. Version 0.6 needs a guard for that, which 0.5 refuses too.</summary>
+    public static Task<TResult> SendAsync<TResult>(IGossipCluster client, DocumentSteps steps, Func<DocumentSteps, Task<TResult>> send) =>
+        steps.WantsFirstPrimary ? OfFirstPrimary.SendAsync(client, () => send(steps), () => send(WithGuard(steps))) : send(steps);
+
+    private static DocumentSteps WithGuard(DocumentSteps steps)
     {
-        if (RefusedAt.TryGetValue(client, out var at) && Stopwatch.GetElapsedTime(at.Value) < MemoryMax) return await send(StepForm.Older);
+        steps.WantsFirstPrimary = false;
+        steps.ExpectMissing(NoElement);
+        return steps;
+    }
 
-        try
+    /// <summary>Remembers when the cluster of each client has last refused one form.</summary>
+    private sealed class Refusals
+    {
+        private readonly ConditionalWeakTable<IGossipCluster, StrongBox<long>> _refusedAt = [];
+
+        /// <summary>Sends the current form, and the older one if the cluster refuses that or has just done so.</summary>
+        /// <remarks>Such a cluster has refused every attempt, also one whose answer was lost. So at most one form takes effect.</remarks>
+        public async Task<TResult> SendAsync<TResult>(IGossipCluster client, Func<Task<TResult>> sendCurrent, Func<Task<TResult>> sendOlder)
         {
-            return await send(StepForm.Current);
-        }
-        catch (GossipClusterException refused) when (refused.Title is Problem.OlderNodes or "bad-operation" or "bad-pointer")
-        {
-            // If this fails too, the first refusal may have had another cause.
-            var result = await send(StepForm.Older);
-            RefusedAt.AddOrUpdate(client, new StrongBox<long>(Stopwatch.GetTimestamp()));
-            return result;
+            if (_refusedAt.TryGetValue(client, out var at) && Stopwatch.GetElapsedTime(at.Value) < MemoryMax) return await sendOlder();
+
+            try
+            {
+                return await sendCurrent();
+            }
+            catch (GossipClusterException refused) when (refused.Title is Problem.OlderNodes or "bad-operation" or "bad-pointer")
+            {
+                // If this fails too, the first refusal may have had another cause.
+                var result = await sendOlder();
+                _refusedAt.AddOrUpdate(client, new StrongBox<long>(Stopwatch.GetTimestamp()));
+                return result;
+            }
         }
     }
 }

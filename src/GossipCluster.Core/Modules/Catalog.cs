@@ -39,7 +39,8 @@ public static class Catalog
     internal static IEnumerable<Receipts> Receipts =>
         Modules.Select(module => module.Receipts).OfType<Receipts>().Prepend(BatchRunner.Receipts);
 
-    internal static Form<KeyNumbering> NumberingForm => Modules.Select(module => module.NumberingForm).OfType<Form<KeyNumbering>>().Single();
+    internal static Form<KeyNumbering> NumberingForm =>
+        Modules.Select(module => module.NumberingForm).OfType<Form<KeyNumbering>>().Single();
 
     internal static Form<CallMessage> MessageForm => _registered.MessageForm;
 
@@ -83,7 +84,8 @@ public static class Catalog
         return false;
     }
 
-    private static ItemLayout? LayoutIfNoType(int number) => Enum.IsDefined((DataType)number) ? null : new ItemLayout.Unknown((DataType)number);
+    private static ItemLayout? LayoutIfNoType(int number) =>
+        Enum.IsDefined((DataType)number) ? null : new ItemLayout.Unknown((DataType)number);
 
     private static void Define(TypeDefinition type)
     {

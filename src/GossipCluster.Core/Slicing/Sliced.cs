@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 
@@ -84,6 +85,7 @@ public struct SlicedBuilder<T>
     public readonly Sliced<T> Task => new(_result, _paused);
 
     /// <inheritdoc cref="AsyncValueTaskMethodBuilder{T}.Create"/>
+    [SuppressMessage("Design", "CA1000", Justification = "The compiler looks for it here.")]
     public static SlicedBuilder<T> Create() => default;
 
     /// <inheritdoc cref="AsyncValueTaskMethodBuilder{T}.Start"/>

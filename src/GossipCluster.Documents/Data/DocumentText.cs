@@ -1,4 +1,3 @@
-using System.Buffers;
 using GossipCluster.Core.Wire;
 using GossipCluster.Json;
 

@@ -19,6 +19,9 @@ internal static class DocumentWire
     // This and an identity can come before all of that.
     private const byte WithIdentity = 0x82;
 
+    // This can be the very first byte.
+    private const byte ForFirstPrimary = 0x83;
+
     private enum Kind : byte
     {
         Set = 1,
@@ -37,6 +40,7 @@ internal static class DocumentWire
 
     public static void Write(WireWriter writer, EditDocument edit)
     {
+        if (edit.WantsFirstPrimary) writer.WriteByte(ForFirstPrimary);
         if (edit.Identity is { } identity)
         {
             writer.WriteByte(WithIdentity);
@@ -58,7 +62,8 @@ internal static class DocumentWire
 
     public static EditDocument Read(ref WireReader reader)
     {
-        var identity = ReadIdentity(ref reader);
+        var wantsFirstPrimary = Take(ref reader, ForFirstPrimary);
+        uint? identity = Take(ref reader, WithIdentity) ? DocumentIdentity.Form.Read(ref reader) : null;
         var ahead = reader;
         var first = ahead.ReadByte();
         var hasKinds = first is WithKinds or WithKindsAndLocal;
@@ -72,16 +77,22 @@ internal static class DocumentWire
             expect.Add(new Expectation(ElementList.Read(ref reader), reader.ReadPrefixed().ToArray()) { Kind = kind });
         }
 
-        return new EditDocument(root) { Expect = expect, IsLocal = first == WithKindsAndLocal, Identity = identity };
+        return new EditDocument(root)
+        {
+            Expect = expect,
+            IsLocal = first == WithKindsAndLocal,
+            WantsFirstPrimary = wantsFirstPrimary,
+            Identity = identity,
+        };
     }
 
-    private static uint? ReadIdentity(ref WireReader reader)
+    private static bool Take(ref WireReader reader, byte marker)
     {
         var ahead = reader;
-        if (ahead.ReadByte() != WithIdentity) return null;
+        if (ahead.ReadByte() != marker) return false;
 
         reader.ReadByte();
-        return DocumentIdentity.Form.Read(ref reader);
+        return true;
     }
 
     private static void Write(WireWriter writer, DocumentStep step)

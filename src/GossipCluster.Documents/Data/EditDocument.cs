@@ -16,6 +16,9 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
     /// <summary>True if its guards need no decision. One primary of the region then checks them (docs/design.md#0086).</summary>
     public bool IsLocal { get; init; }
 
+    /// <summary>True if the first reachable primary of the region runs it, even if its guards would let any primary do that.</summary>
+    public bool WantsFirstPrimary { get; init; }
+
     /// <summary>For the put of a restore: the <see cref="DocumentIdentity"/> that the document gets, even if it exists.</summary>
     public uint? Identity { get; init; }
 
@@ -26,14 +29,17 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
     public bool MustDecide => !IsLocal && (Expect.Count > 0 || HasBound);
 
     /// <summary>True if it has more than the basic steps. A device must declare that, so that the rules of its endpoint know.</summary>
-    public bool IsExtended =>
-        IsLocal || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector) || HasStep(Root, NeedsElements);
+    public bool IsExtended => IsLocal || WantsFirstPrimary || HasStep(Root, NeedsElements)
+        || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector);
+
+    /// <inheritdoc/>
+    public override Capability? Needs => WantsFirstPrimary ? Capability.FirstPrimary : null;
 
     /// <inheritdoc/>
     public override bool IsRepeatable => false;
 
     /// <summary>False for a put without guards. Only that can be staged without knowing the document.</summary>
-    public bool NeedsState => Root is not DocumentStep.SetObject || IsLocal;
+    public bool NeedsState => Root is not DocumentStep.SetObject || IsLocal || WantsFirstPrimary;
 
     /// <inheritdoc/>
     public override bool OnlyRemoves => Root is DocumentStep.Rewrite || IsRemoving(Root);
@@ -43,13 +49,14 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
 
     OperationError? IEdit.RefusalIfPlain => MustDecide ? DocumentValidator.Undecided : null;
 
-    /// <summary>A member that exists is seldom removed, so its presence is checked by any primary, unless the edit removes.</summary>
-    bool IEdit.TakesTurns => IsLocal
-        && (Expect.Any(expected => expected.Kind != ExpectationKind.Presence) || HasBound
-            || HasStep(Root, step => step is DocumentStep.Remove));
+    bool IEdit.TakesTurns => WantsFirstPrimary || (IsLocal && NeedsExactCheck);
 
     /// <summary>After an unknown outcome, a client repeats the edit without its local guards.</summary>
     Operation IEdit.ForReceipt => IsLocal ? new EditDocument(Root) : this;
+
+    /// <summary>A member that exists is seldom removed, so its presence is checked by any primary, unless the edit removes.</summary>
+    private bool NeedsExactCheck =>
+        Expect.Any(expected => expected.Kind != ExpectationKind.Presence) || HasBound || HasStep(Root, step => step is DocumentStep.Remove);
 
     private bool HasBound => HasStep(Root, step => step is DocumentStep.Increment { AtLeast: not null });
 

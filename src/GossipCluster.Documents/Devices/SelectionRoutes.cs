@@ -2,7 +2,6 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Documents.Data;
-using GossipCluster.Documents.Indexes;
 using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Devices;

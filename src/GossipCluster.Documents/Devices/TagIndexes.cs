@@ -1,7 +1,6 @@
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Slicing;
-using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Documents.Devices;
 

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Wire;
-using GossipCluster.Documents.Indexes;
 using GossipCluster.Json.Conditions;
 using static GossipCluster.Core.Wire.Forms;
 

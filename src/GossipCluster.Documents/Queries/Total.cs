@@ -1,8 +1,5 @@
-using System.Globalization;
 using System.Numerics;
-using System.Text;
 using GossipCluster.Core.Wire;
-using GossipCluster.Documents.Indexes;
 using GossipCluster.Json;
 using static GossipCluster.Core.Wire.Forms;
 

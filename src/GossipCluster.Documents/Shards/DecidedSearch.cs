@@ -1,5 +1,3 @@
-using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Atomic;
 using GossipCluster.Documents.Queries;
@@ -21,25 +19,18 @@ internal sealed class DecidedSearch(Query query, QueryPlan plan) : QueryStrategy
     {
         if (_reply is not null || elapsed >= query.Timeout) return new QueryStep.Answer(_reply ?? QueryFailures.TimedOut);
 
-        _ = WriteQuorum.TryResolve(query.Quorum.N, QuorumParameters.None, QuorumProperties.Standard, [], out var majority);
         var search = new SearchBucket(query.TaskAfter(query.After)) { PassesOn = PassesOn };
-        return new QueryStep.Decide(new WriteCommand(query.Bucket.HiddenSibling([]), DataType.Document, search, majority)
-        {
-            Timeout = (query.Timeout - elapsed) / (PassesOn ? 4 : 1),
-            TimeToLive = null,
-            Deciding = Deciding.Always,
-            Source = query.Source,
-        });
+        var timeout = (query.Timeout - elapsed) / (PassesOn ? 4 : 1);
+        var read = new DecidedRead(query.Bucket.HiddenSibling([]), search, query.Quorum.N, timeout) { Source = query.Source };
+        return new QueryStep.Decide(read);
     }
 
-    public override void Decided(WriteReply reply) => _reply = reply switch
+    public override void Decided(ReadReply reply) => _reply = reply switch
     {
-        WriteReply.Written { Result: Findings findings } => PageOf(findings),
+        ReadReply.Answered { Result: Findings findings } => PageOf(findings),
         _ when PassesOn => QueryFailures.ProposerBuilding,
-        WriteReply.Refused refused => new QueryReply.ReadFailed(new ReadReply.Unsatisfied(refused.Error.Sentence)),
-        WriteReply.Unsatisfied unsatisfied => new QueryReply.ReadFailed(new ReadReply.Unsatisfied(unsatisfied.Sentence)),
-        WriteReply.Unavailable away => new QueryReply.ReadFailed(new ReadReply.Unavailable(away.Sentence, away.RetryAfter)),
-        _ => QueryFailures.ReplicaLost,
+        ReadReply.Answered => QueryFailures.ReplicaLost,
+        _ => new QueryReply.ReadFailed(reply),
     };
 
     private QueryReply PageOf(Findings findings)

@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Documents.Indexes;
 

@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Queries;
@@ -81,7 +80,7 @@ internal sealed class PageCoordination : QueryStrategy
         var all = new ScanResult(selection, _rules);
         foreach (var result in ofShards) all.Add(result);
 
-        if (_mayDecideAgain && (all.Failure == QueryFailures.TimedOut || all.Failure is QueryReply.Building))
+        if (_mayDecideAgain && all.Failure is { Obstacle: QueryObstacle.SlowReplicas } or QueryReply.Building)
         {
             _decided = null;
             _reading.Clear();

@@ -1,8 +1,6 @@
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
-using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Queries;
@@ -66,6 +64,8 @@ public abstract record QueryReply
     private QueryReply()
     {
     }
+
+    internal QueryObstacle Obstacle { get; init; }
 
     /// <summary>The next matches in order, and the cursor of the next page; null after the last page.</summary>
     public sealed record Page(IReadOnlyList<QueryMatch> Matches, string? Next) : QueryReply

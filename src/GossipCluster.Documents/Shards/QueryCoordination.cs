@@ -24,16 +24,16 @@ internal sealed class QueryCoordination(Query query, IndexRules rules)
         if (reply is QueryReply.Page page) return new QueryStep.Answer(page with { Cost = Cost });
         if (Strategy is PageCoordination || elapsed + (2 * RetryAfter) >= query.Timeout) return step;
 
-        if (query.Filter is not null && AreCandidatesBetter(reply))
+        if (query.Filter is not null && reply.Obstacle == QueryObstacle.NeedsCandidates)
         {
             Use(new PageCoordination(query, rules));
             return Next(elapsed);
         }
 
-        if (reply != QueryFailures.ReplicaLost && reply != QueryFailures.ProposerBuilding) return step;
+        if (reply.Obstacle is not (QueryObstacle.ReplicaLost or QueryObstacle.ProposerBuilding)) return step;
 
         // Another proposer disturbs the writes of the bucket, so it is tried only once, and not at once.
-        var passesOn = reply == QueryFailures.ProposerBuilding && !_hasPassedOn && elapsed >= query.Timeout / 8;
+        var passesOn = reply.Obstacle == QueryObstacle.ProposerBuilding && !_hasPassedOn && elapsed >= query.Timeout / 8;
         _hasPassedOn |= passesOn;
         Use(passesOn ? new DecidedSearch(query, query.Plan!) { PassesOn = true } : StrategyFor(query, rules));
         return new QueryStep.Pause(RetryAfter);
@@ -44,10 +44,6 @@ internal sealed class QueryCoordination(Query query, IndexRules rules)
         if (query.Plan is not { } plan) return new PageCoordination(query, rules);
         return query.Bucket.IsAtomic && rules.DecidesFirst ? new DecidedSearch(query, plan) : new SurveyedSearch(query, plan);
     }
-
-    /// <summary>Candidates need no logs, and are read in small steps.</summary>
-    private static bool AreCandidatesBetter(QueryReply failure) =>
-        failure == QueryFailures.CopiesDiffer || failure == QueryFailures.TooManyLongArrays;
 
     private void Use(QueryStrategy next)
     {

@@ -8,20 +8,24 @@ namespace GossipCluster.Documents.Shards;
 /// <summary>Why a query has no result, in the words that the client gets.</summary>
 internal static class QueryFailures
 {
-    public static QueryReply TimedOut { get; } =
-        new QueryReply.Incomplete("Some replicas did not answer or catch up in time, so the result would be incomplete. Try again.");
+    public static QueryReply TimedOut { get; } = Incomplete(
+        QueryObstacle.SlowReplicas, "Some replicas did not answer or catch up in time, so the result would be incomplete. Try again.");
 
     public static QueryReply Unavailable { get; } =
         new QueryReply.Incomplete("This node is starting or has too many requests. Try again later, or use another node.");
 
-    public static QueryReply CopiesDiffer { get; } = new QueryReply.Incomplete(
+    public static QueryReply CopiesDiffer { get; } = Incomplete(
+        QueryObstacle.NeedsCandidates,
         "The replicas differ too much to find all documents whose changes merge. Try again when they have caught up.");
 
     public static QueryReply ReplicaLost { get; } =
-        new QueryReply.Incomplete("A replica has stopped or lost its index during the query. Try again.");
+        Incomplete(QueryObstacle.ReplicaLost, "A replica has stopped or lost its index during the query. Try again.");
 
     public static QueryReply ProposerBuilding { get; } = new QueryReply.Building(
-        "The node that decides for the bucket has not built the index. Try again, or check that the node has free memory.");
+        "The node that decides for the bucket has not built the index. Try again, or check that the node has free memory.")
+    {
+        Obstacle = QueryObstacle.ProposerBuilding,
+    };
 
     public static QueryReply NotANumber(Key key, QueryPlan plan) => new QueryReply.NotANumber(
         $"The member {plan.Search.Sum} of '{key.Name}' cannot be added. It is no number, or has more than {Total.DigitsMax} digits.");
@@ -39,7 +43,8 @@ internal static class QueryFailures
         _ => ReplicaLost,
     };
 
-    public static QueryReply TooManyLongArrays { get; } = new QueryReply.Incomplete(
+    public static QueryReply TooManyLongArrays { get; } = Incomplete(
+        QueryObstacle.NeedsCandidates,
         $"Too many documents have more than {MemberItems.ValuesMax} elements, or combinations of elements, in the indexed members. "
         + "Shorten these arrays, or index only one member of their elements.");
 
@@ -55,4 +60,6 @@ internal static class QueryFailures
 
     public static QueryReply NoMemory(NodeName node) =>
         new QueryReply.Building($"Node '{node}' has no memory to build the index. Add memory, delete keys, or drop an index.");
+
+    private static QueryReply.Incomplete Incomplete(QueryObstacle obstacle, string sentence) => new(sentence) { Obstacle = obstacle };
 }

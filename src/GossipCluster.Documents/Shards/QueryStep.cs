@@ -30,8 +30,8 @@ internal abstract record QueryStep
     /// <summary>Pass each to <see cref="Searches"/> in its shard, and the results to <see cref="QueryStrategy.Searched"/>.</summary>
     public sealed record Search(IReadOnlyList<SearchOrder> Orders, TimeSpan Timeout) : QueryStep;
 
-    /// <summary>Run this command, and pass its reply to <see cref="QueryStrategy.Decided"/>.</summary>
-    public sealed record Decide(WriteCommand Command) : QueryStep;
+    /// <summary>Run this read, and pass its reply to <see cref="QueryStrategy.Decided"/>.</summary>
+    public sealed record Decide(DecidedRead Command) : QueryStep;
 
     /// <summary>Ask for the next step after this time.</summary>
     public sealed record Pause(TimeSpan Time) : QueryStep;

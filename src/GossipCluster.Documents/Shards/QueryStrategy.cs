@@ -20,5 +20,5 @@ internal abstract class QueryStrategy
 
     public virtual void Searched(IReadOnlyList<Findings> results) => throw new UnreachableException();
 
-    public virtual void Decided(WriteReply reply) => throw new UnreachableException();
+    public virtual void Decided(ReadReply reply) => throw new UnreachableException();
 }

@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Documents.Shards;

@@ -1,9 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Slicing;
-using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Documents.Shards;

@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Documents.Shards;

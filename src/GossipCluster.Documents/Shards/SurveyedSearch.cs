@@ -1,6 +1,5 @@
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Data;

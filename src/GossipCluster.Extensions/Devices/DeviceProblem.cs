@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using GossipCluster.Client.Devices;
+using GossipCluster.Json.Devices.Requests;
 using Microsoft.AspNetCore.Http;
 
 namespace GossipCluster.Extensions.Devices;

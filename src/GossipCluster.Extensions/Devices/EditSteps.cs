@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
-using GossipCluster.Client.Devices;
+using GossipCluster.Json.Devices;
 using GossipCluster.Json.Edits;
 using static GossipCluster.Extensions.Devices.StepChecks;
 

@@ -1,5 +1,6 @@
 using System.Text;
-using GossipCluster.Client.Devices;
+using GossipCluster.Json.Devices;
+using GossipCluster.Json.Devices.Requests;
 using Microsoft.Extensions.Logging;
 
 namespace GossipCluster.Extensions.Devices;

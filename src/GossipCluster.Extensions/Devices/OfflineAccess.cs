@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
-using GossipCluster.Client.Devices;
 using GossipCluster.Extensions.Devices;
+using GossipCluster.Json.Devices;
+using GossipCluster.Json.Devices.Requests;
 
 namespace GossipCluster.Extensions;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using GossipCluster.Json;
-using GossipCluster.Json.Edits;
 using GossipCluster.Extensions.Devices;
 
 namespace GossipCluster.Extensions;

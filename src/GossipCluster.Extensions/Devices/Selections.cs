@@ -1,5 +1,5 @@
 using System.Linq.Expressions;
-using GossipCluster.Client.Devices;
+using GossipCluster.Json.Devices.Requests;
 
 namespace GossipCluster.Extensions.Devices;
 

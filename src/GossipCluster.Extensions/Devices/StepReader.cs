@@ -1,5 +1,5 @@
 using System.Text.Json;
-using GossipCluster.Client.Devices;
+using GossipCluster.Json.Devices;
 using GossipCluster.Json.Edits;
 using static GossipCluster.Extensions.Devices.StepChecks;
 

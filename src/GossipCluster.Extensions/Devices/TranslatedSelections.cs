@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
-using GossipCluster.Client.Devices;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Devices.Requests;
 
 namespace GossipCluster.Extensions.Devices;
 

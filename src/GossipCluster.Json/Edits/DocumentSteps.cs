@@ -10,6 +10,17 @@ internal sealed class DocumentSteps
 
     public bool IsEmpty => Json.Count == 0;
 
+    /// <summary>True if the first reachable primary runs the edit, in turn with the others that it checks.</summary>
+    public bool WantsFirstPrimary
+    {
+        get => Json.ContainsKey(EditGrammar.NameOf(EditKind.FirstPrimary));
+        set
+        {
+            if (value) Json[EditGrammar.NameOf(EditKind.FirstPrimary)] = true;
+            else Json.Remove(EditGrammar.NameOf(EditKind.FirstPrimary));
+        }
+    }
+
     /// <summary>Sets a value before the other steps run, but only if the place is empty.</summary>
     public void Default(string pointer, JsonNode? value) => Add(EditKind.Default, pointer, value?.DeepClone());
 

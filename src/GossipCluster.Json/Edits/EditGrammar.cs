@@ -19,6 +19,7 @@ internal enum EditKind
     ExpectPresent,
     ExpectHash,
     Local,
+    FirstPrimary,
 }
 
 /// <summary>A member of an entry of <see cref="EditKind.Arrange"/>.</summary>
@@ -89,6 +90,7 @@ internal static class EditGrammar
         new(EditKind.ExpectPresent, "expect_present", EditShape.Pointers),
         new(EditKind.ExpectHash, "expect_hash", EditShape.Values),
         new(EditKind.Local, "local", EditShape.Flag),
+        new(EditKind.FirstPrimary, "first_primary", EditShape.Flag),
     ];
 
     /// <summary>The names of all parts, as part of a sentence.</summary>
@@ -97,8 +99,9 @@ internal static class EditGrammar
     public static string NameOf(EditKind kind) => Parts.First(part => part.Kind == kind).Name;
 
     /// <summary>True for the parts that write nothing.</summary>
-    public static bool IsGuard(EditKind kind) =>
-        kind is EditKind.Expect or EditKind.ExpectMissing or EditKind.ExpectPresent or EditKind.ExpectHash or EditKind.Local;
+    public static bool IsGuard(EditKind kind) => kind
+        is EditKind.Expect or EditKind.ExpectMissing or EditKind.ExpectPresent or EditKind.ExpectHash
+        or EditKind.Local or EditKind.FirstPrimary;
 
     public static EntryMembers FindEntryMember(ReadOnlySpan<byte> name)
     {

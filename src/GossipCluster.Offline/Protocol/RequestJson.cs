@@ -1,118 +1,90 @@
 using System.Buffers;
 using System.Text.Json;
+using GossipCluster.Json.Devices;
+using GossipCluster.Json.Devices.Replies;
+using Sent = GossipCluster.Json.Devices.Requests;
 
 namespace GossipCluster.Offline.Protocol;
 
-/// <summary>Writes requests and their parts as JSON.</summary>
+/// <summary>Turns what the rules of a device want to send into the messages of the protocol.</summary>
 internal static class RequestJson
 {
-    public static byte[] Write(SyncRequest request) => Render(request, WriteRequest);
+    public static byte[] Write(SyncRequest request) => MessageOf(request).ToUtf8();
 
-    public static byte[] Write(SentChange change) => Render(change, WriteChange);
+    public static int BytesOf(SentChange change) => Sent.SyncRequest.BytesOf(MessageOf(change));
 
-    public static byte[] Write(RangeQuestion question) => Render(question, WriteQuestion);
+    public static int BytesOf(RangeQuestion question) => Sent.SyncRequest.BytesOf(MessageOf(question));
 
-    public static byte[] Write(TaggedDocument expected) => Render(expected, WriteTag);
+    public static int BytesOf(TaggedDocument expected) => Sent.SyncRequest.BytesOf(new Hex(expected.Tag));
 
-    public static byte[] Write(FailureReport report) => Render(report, WriteReport);
+    public static int BytesOf(FailureReport report) => Sent.SyncRequest.BytesOf(MessageOf(report));
 
-    public static byte[] Write(IReadOnlyList<Step> steps) => Render(steps, (json, all) => WriteArray(json, all, WriteStep));
-
-    private static byte[] Render<T>(T value, Action<Utf8JsonWriter, T> write)
+    /// <summary>The id of a change is a hash of these bytes, so they must never change.</summary>
+    public static byte[] Write(IReadOnlyList<Step> steps)
     {
         var buffer = new ArrayBufferWriter<byte>();
-        using (var json = new Utf8JsonWriter(buffer)) write(json, value);
+        using var json = new Utf8JsonWriter(buffer);
+        json.WriteStartArray();
+        foreach (var step in steps) WriteStep(json, step);
+        json.WriteEndArray();
+        json.Flush();
         return buffer.WrittenSpan.ToArray();
     }
 
-    private static void WriteRequest(Utf8JsonWriter json, SyncRequest request)
+    private static Sent.SyncRequest MessageOf(SyncRequest request)
     {
-        json.WriteStartObject();
-        json.WriteNumber("version", request.Version);
-        json.WriteString("device", request.Device);
-        if (request.Mark is { } mark)
+        var message = new Sent.SyncRequest(request.Version, request.Device, Epoch: request.Epoch, Wait: request.WaitSeconds)
         {
-            json.WriteString("mark", $"{mark:x16}");
-            json.WriteNumber("revision", request.Revision);
-            WriteUnlessZero(json, "era", request.Era);
-            WriteUnlessZero(json, "origin", request.Origin);
-        }
+            Extended = request.IsExtended,
+            Changes = UnlessEmpty(request.Changes, MessageOf),
+            Ranges = UnlessEmpty(request.Ranges, MessageOf),
+            Have = UnlessEmpty(request.Have, expected => new Hex(expected.Tag)),
+            Failed = UnlessEmpty(request.Failed, MessageOf),
+        };
+        if (request.Mark is not { } mark) return message;
 
-        if (request.Epoch is { } epoch) json.WriteNumber("epoch", epoch);
-        if (request.IsExtended) json.WriteBoolean("extended", true);
-        WriteList(json, "changes", request.Changes, WriteChange);
-        WriteList(json, "ranges", request.Ranges, WriteQuestion);
-        WriteList(json, "have", request.Have, WriteTag);
-        WriteList(json, "failed", request.Failed, WriteReport);
-        if (request.WaitSeconds > 0) json.WriteNumber("wait", request.WaitSeconds);
-        json.WriteEndObject();
-    }
-
-    private static void WriteChange(Utf8JsonWriter json, SentChange change)
-    {
-        json.WriteStartObject();
-        json.WriteString("run", $"{change.Run:x16}");
-        json.WriteNumber("start", change.Start);
-        json.WriteNumber("number", change.Number);
-        WriteUnlessZero(json, "id", change.Id);
-        WriteUnlessZero(json, "after", change.After);
-        if (change.Repeats is { } first) WriteRepeated(json, first);
-        WriteIdentities(json, "identities", change.Identities);
-        WriteIdentities(json, "creates", change.Creates);
-        WriteList(json, "operations", change.Steps, WriteStep);
-        WriteList(json, "needs", change.Needs, (list, position) => list.WriteNumberValue(position));
-        if (change.Refusal is { } refusal)
+        return message with
         {
-            json.WriteStartObject("refuse");
-            json.WriteString("error", refusal.Error);
-            json.WriteString("message", refusal.Message);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndObject();
+            Mark = new Hex(mark),
+            Revision = request.Revision,
+            Era = UnlessZero(request.Era),
+            Origin = UnlessZero(request.Origin),
+        };
     }
 
-    private static void WriteRepeated(Utf8JsonWriter json, RepeatedChange first)
+    private static Sent.SentChange MessageOf(SentChange change) => new(new Hex(change.Run), change.Start, change.Number)
     {
-        json.WriteStartObject("repeats");
-        json.WriteString("id", $"{first.Id:x16}");
-        if (first.Number > 0)
-        {
-            json.WriteString("run", $"{first.Run:x16}");
-            json.WriteNumber("number", first.Number);
-        }
+        Id = UnlessZero(change.Id),
+        After = UnlessZero(change.After),
+        Repeats = change.Repeats is { } first ? MessageOf(first) : null,
+        Identities = MessageOf(change.Identities),
+        Creates = MessageOf(change.Creates),
+        Operations = OperationsOf(change.Steps),
+        Needs = change.Needs is [] ? null : change.Needs,
+        Refuse = change.Refusal is { } refusal ? new SyncError(refusal.Error, refusal.Message) : null,
+    };
 
-        json.WriteEndObject();
-    }
+    private static Sent.SentRepeat MessageOf(RepeatedChange first) =>
+        first.Number > 0 ? new(new Hex(first.Id), new Hex(first.Run), first.Number) : new(new Hex(first.Id));
 
-    private static void WriteIdentities(Utf8JsonWriter json, string name, IReadOnlyDictionary<string, uint>? identities)
-    {
-        if (identities is not { Count: > 0 }) return;
+    private static Dictionary<string, ShortHex>? MessageOf(IReadOnlyDictionary<string, uint>? identities) => identities is { Count: > 0 }
+        ? identities.ToDictionary(pair => pair.Key, pair => new ShortHex(pair.Value), StringComparer.Ordinal)
+        : null;
 
-        json.WriteStartObject(name);
-        foreach (var (key, identity) in identities) json.WriteString(key, $"{identity:x8}");
-        json.WriteEndObject();
-    }
+    private static Sent.SentFailure MessageOf(FailureReport report) => new(
+        new Hex(report.Id), report.Refusal.Error, report.Refusal.Message, report.MadeAt, OperationsOf(report.Steps), report.IsRepeated,
+        report.IsParked);
 
-    private static void WriteReport(Utf8JsonWriter json, FailureReport report)
-    {
-        json.WriteStartObject();
-        json.WriteString("id", $"{report.Id:x16}");
-        json.WriteString("error", report.Refusal.Error);
-        json.WriteString("message", report.Refusal.Message);
-        json.WriteString("made_at", report.MadeAt);
-        WriteList(json, "operations", report.Steps, WriteStep);
-        json.WriteBoolean("repeated", report.IsRepeated);
-        if (report.IsParked) json.WriteBoolean("parked", true);
-        json.WriteEndObject();
-    }
+    private static Sent.AskedRange MessageOf(RangeQuestion question) => question.Tags is [_, ..] tags
+        ? new(question.Prefix, Tags: UnlessEmpty(tags, tag => new Hex(tag)))
+        : new(question.Prefix, Sum: new Hex(question.Sum));
 
-    private static void WriteTag(Utf8JsonWriter json, TaggedDocument document) => json.WriteStringValue($"{document.Tag:x16}");
+    private static Sent.RawJson? OperationsOf(IReadOnlyList<Step> steps) => steps is [] ? null : new(Place: default, Write(steps));
 
-    private static void WriteUnlessZero(Utf8JsonWriter json, string name, ulong id)
-    {
-        if (id != 0) json.WriteString(name, $"{id:x16}");
-    }
+    private static Hex? UnlessZero(ulong id) => id == 0 ? null : new Hex(id);
+
+    private static TSent[]? UnlessEmpty<T, TSent>(IReadOnlyList<T> items, Func<T, TSent> messageOf) =>
+        items is [] ? null : [.. items.Select(messageOf)];
 
     private static void WriteStep(Utf8JsonWriter json, Step step)
     {
@@ -136,29 +108,5 @@ internal static class RequestJson
         }
 
         json.WriteEndObject();
-    }
-
-    private static void WriteQuestion(Utf8JsonWriter json, RangeQuestion question)
-    {
-        json.WriteStartObject();
-        json.WriteString("prefix", question.Prefix);
-        if (question.Tags is [_, ..] tags) WriteList(json, "tags", tags, (list, tag) => list.WriteStringValue($"{tag:x16}"));
-        else json.WriteString("sum", $"{question.Sum:x16}");
-        json.WriteEndObject();
-    }
-
-    private static void WriteList<T>(Utf8JsonWriter json, string name, IReadOnlyList<T> items, Action<Utf8JsonWriter, T> write)
-    {
-        if (items.Count == 0) return;
-
-        json.WritePropertyName(name);
-        WriteArray(json, items, write);
-    }
-
-    private static void WriteArray<T>(Utf8JsonWriter json, IReadOnlyList<T> items, Action<Utf8JsonWriter, T> write)
-    {
-        json.WriteStartArray();
-        foreach (var item in items) write(json, item);
-        json.WriteEndArray();
     }
 }

@@ -1,3 +1,5 @@
+using GossipCluster.Json.Devices.Replies;
+
 namespace GossipCluster.Offline.Protocol;
 
 /// <summary>A request of docs/reference/offline-protocol.md. Without a mark, it registers the device.</summary>
@@ -20,6 +22,18 @@ internal sealed record SyncRequest(
     public IReadOnlyList<FailureReport> Failed { get; init; } = [];
 
     public bool IsExtended => Changes.Any(change => change.IsExtended);
+
+    /// <summary>False for the reply to another request, such as one that a proxy has cached.</summary>
+    public bool IsAnsweredBy(SyncReply reply)
+    {
+        if (reply.Version != Version) return false;
+
+        var asked = Ranges.Take(reply.Ranges.Count).Select(question => question.Prefix);
+        if (!asked.SequenceEqual(reply.Ranges.Select(answer => answer.Prefix), StringComparer.Ordinal)) return false;
+        if (Mark is null) return reply.Outcomes is not null;
+        if (reply.Era != Era) return reply.Mark == Mark && reply.Outcomes is not null && reply.Ranges.Count == 0;
+        return reply.Mark == Mark && (reply.Outcomes is null ? reply.Revision == Revision : reply.Revision >= Revision);
+    }
 }
 
 /// <summary>A change in a request. <paramref name="Needs"/> has the positions of the earlier changes that it builds on.</summary>

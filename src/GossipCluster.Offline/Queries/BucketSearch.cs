@@ -108,7 +108,8 @@ internal sealed class BucketSearch
             }
         }
 
-        static bool IsMetBy(Condition term, Condition.Test test) => term is Condition.Either either ? either.Parts.Contains(test) : term == test;
+        static bool IsMetBy(Condition term, Condition.Test test) =>
+            term is Condition.Either either ? either.Parts.Contains(test) : term == test;
     }
 
     private IEnumerable<(byte[] Value, string Key)> Scan(Subject subject, ValueSet values, bool descends)

@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules.Recovery;
 
@@ -9,9 +10,9 @@ internal sealed partial class BucketCopy
     private static readonly Refusal TooLargeToSend = new(Refusal.TooLarge, "The server or a proxy accepts no request of this size.");
     private static readonly Refusal AlreadyDone = new(Refusal.Repeated, "The restored cluster has the change that this one repeats.");
 
-    private readonly RequestBudget<SentChange> _changeBudget = new(RequestJson.Write);
-    private readonly RequestBudget<RangeQuestion> _rangeBudget = new(RequestJson.Write);
-    private readonly RequestBudget<TaggedDocument> _haveBudget = new(RequestJson.Write);
+    private readonly RequestBudget<SentChange> _changeBudget = new(RequestJson.BytesOf);
+    private readonly RequestBudget<RangeQuestion> _rangeBudget = new(RequestJson.BytesOf);
+    private readonly RequestBudget<TaggedDocument> _haveBudget = new(RequestJson.BytesOf);
 
     private DownloadProgress _progress;
     private SyncRequest? _newest;

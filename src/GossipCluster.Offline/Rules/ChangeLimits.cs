@@ -38,7 +38,7 @@ internal static class ChangeLimits
         if (change.Steps.Count == 1) return null;
 
         var sent = new SentChange(change.Run, change.Start, change.Number, change.Steps, Needs: [], Refusal: null);
-        var bytes = RequestJson.Write(sent with { Identities = change.Identities, Creates = change.Creates }).Length;
+        var bytes = RequestJson.BytesOf(sent with { Identities = change.Identities, Creates = change.Creates });
         return bytes > NamedBytesMax ? new(Refusal.TooLarge, $"The change has {bytes} bytes; at most {NamedBytesMax} are allowed.") : null;
     }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;

@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;

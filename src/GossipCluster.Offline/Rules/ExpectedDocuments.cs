@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Json;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;

@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
@@ -10,7 +11,7 @@ internal sealed class FailureReports(Outbox outbox)
     private const int CountMax = 100_000;
 
     private readonly SortedDictionary<long, FailureReport> _reports = [];
-    private readonly RequestBudget<FailureReport> _budget = new(RequestJson.Write);
+    private readonly RequestBudget<FailureReport> _budget = new(RequestJson.BytesOf);
     private readonly HashSet<long> _tooLarge = [];
 
     // The next request starts behind this place, so that each report gets its turn.

@@ -1,4 +1,4 @@
-using GossipCluster.Offline.Protocol;
+using GossipCluster.Json.Devices.Replies;
 
 namespace GossipCluster.Offline.Rules;
 

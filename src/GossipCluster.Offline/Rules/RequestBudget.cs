@@ -3,7 +3,7 @@ using GossipCluster.Offline.Protocol;
 namespace GossipCluster.Offline.Rules;
 
 /// <summary>How many bytes one list of a request may have. The size adapts to slow links and to the limits of proxies.</summary>
-internal sealed class RequestBudget<T>(Func<T, byte[]> write)
+internal sealed class RequestBudget<T>(Func<T, int> bytesOf)
 {
     private int _bytesMax = SyncRequest.BytesMax;
 
@@ -14,7 +14,7 @@ internal sealed class RequestBudget<T>(Func<T, byte[]> write)
         var bytes = 0;
         foreach (var item in items)
         {
-            bytes += write(item).Length;
+            bytes += bytesOf(item);
             if (bytes > Math.Min(_bytesMax, bytesMax) && taken.Count > 0) break;
             taken.Add(item);
         }
@@ -24,7 +24,7 @@ internal sealed class RequestBudget<T>(Func<T, byte[]> write)
 
     public void Failed(IReadOnlyList<T> sent)
     {
-        if (sent.Count > 1) _bytesMax = sent.Sum(item => write(item).Length) / 2;
+        if (sent.Count > 1) _bytesMax = sent.Sum(bytesOf) / 2;
     }
 
     public void Passed(IReadOnlyList<T> sent)

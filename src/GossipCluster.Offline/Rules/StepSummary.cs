@@ -1,4 +1,3 @@
-using GossipCluster.Client;
 using GossipCluster.Json;
 using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
-using GossipCluster.Offline.Protocol;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Recovery;
 

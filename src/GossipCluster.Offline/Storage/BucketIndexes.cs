@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using GossipCluster.Client.Queries;
 using GossipCluster.Json.Conditions;
-using GossipCluster.Offline.Protocol;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Queries;
 using GossipCluster.Offline.Rules;
 

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net;
 using System.Net.Http.Headers;
 using GossipCluster.Client;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 
@@ -25,7 +26,8 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
     private readonly VersionChoice _versions = new(http, options.AddressFor(http), options.Clock);
 
     /// <exception cref="GossipClusterException">There is no reply. The cause can be a <see cref="TimeoutException"/>.</exception>
-    public async Task<SyncReply> SendAsync(string bucket, SyncRequest request, UploadPace pace, CancellationToken cancel)
+    public async Task<(SyncReply? Reply, OlderServer? Older)> SendAsync(
+        string bucket, SyncRequest request, UploadPace pace, CancellationToken cancel)
     {
         var body = RequestJson.Write(request);
         var wait = TimeSpan.FromSeconds(request.WaitSeconds);
@@ -34,10 +36,10 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
         var started = options.Clock.GetTimestamp();
         try
         {
-            var reply = await ReplyToAsync(message, request, options.RequestTimeout + wait + extraTime, cancel);
+            var answer = await AnswerToAsync(message, request, options.RequestTimeout + wait + extraTime, cancel);
             _versions.NoteReply(message.Version);
             if (request.Changes.Count > 0) pace.Passed(body.Length, options.Clock.GetElapsedTime(started));
-            return reply;
+            return answer;
         }
         catch (OperationCanceledException) when (cancel.IsCancellationRequested)
         {
@@ -111,7 +113,8 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
         };
     }
 
-    private async Task<SyncReply> ReplyToAsync(HttpRequestMessage message, SyncRequest request, TimeSpan timeout, CancellationToken cancel)
+    private async Task<(SyncReply? Reply, OlderServer? Older)> AnswerToAsync(
+        HttpRequestMessage message, SyncRequest request, TimeSpan timeout, CancellationToken cancel)
     {
         using var silence = new CancellationTokenSource(timeout, options.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, silence.Token);
@@ -119,10 +122,14 @@ internal sealed class SyncEndpoint(HttpClient http, OfflineOptions options)
         {
             using var response = await http.SendAsync(message, HttpCompletionOption.ResponseHeadersRead, either.Token);
             RequireNoRedirect(response);
-            if (!response.IsSuccessStatusCode) throw await FailureOfAsync(response, either.Token);
+            if (!response.IsSuccessStatusCode)
+            {
+                var failure = await FailureOfAsync(response, either.Token);
+                return (Reply: null, OlderServer.Of(request, failure) ?? throw failure);
+            }
 
             var reply = ReplyJson.Read(await ReadAsync(response.Content, silence, either.Token)) with { User = UserIn(response) };
-            return reply.Answers(request) ? reply : throw new InvalidDataException("The reply belongs to another request.");
+            return request.IsAnsweredBy(reply) ? (reply, null) : throw new InvalidDataException("The reply belongs to another request.");
         }
         catch (Exception failed) when (failed is OperationCanceledException or HttpRequestException or IOException or InvalidDataException)
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using GossipCluster.Client;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 
@@ -16,10 +17,25 @@ internal sealed class SyncExchange(
 
     public int UploadBytesMax => _pace.BytesMax;
 
-    /// <summary>Returns false if the reply has no document, outcome or sums.</summary>
+    /// <summary>Returns false if the reply has no document, outcome or sums. Throws for an older server.</summary>
     public async Task<bool> RunAsync(SyncRequest request, CancellationToken cancel)
     {
-        var reply = await SendAsync(request, cancel);
+        var (hasAdvanced, older) = await OfferAsync(request, cancel);
+        return older is null ? hasAdvanced : throw older.Failure;
+    }
+
+    /// <summary>Like <see cref="RunAsync"/>, for a caller that can send an older form.</summary>
+    public async Task<(bool HasAdvanced, OlderServer? Older)> OfferAsync(SyncRequest request, CancellationToken cancel)
+    {
+        var (reply, older) = await SendAsync(request, cancel);
+        if (reply is not null) return (Receive(request, reply, cancel), Older: null);
+
+        copy.NoteConnection(isOnline: true, copy.Status.LastError);
+        return (HasAdvanced: false, older);
+    }
+
+    private bool Receive(SyncRequest request, SyncReply reply, CancellationToken cancel)
+    {
         var received = copy.Use(rules => rules.Receive(request, reply, clock.GetUtcNow(), clock.GetElapsedTime(_opened)));
         if (copy.Status.Reset != ResetCause.None && reply.Era != request.Era) throw BackupIsTooOld();
 
@@ -36,7 +52,7 @@ internal sealed class SyncExchange(
             Status = HttpStatusCode.Conflict,
         };
 
-    private async Task<SyncReply> SendAsync(SyncRequest request, CancellationToken cancel)
+    private async Task<(SyncReply? Reply, OlderServer? Older)> SendAsync(SyncRequest request, CancellationToken cancel)
     {
         try
         {
@@ -46,8 +62,7 @@ internal sealed class SyncExchange(
         {
             // A long poll or a report that fails says little. The request after it decides.
             var title = (failed as GossipClusterException)?.Title;
-            var isOnline = title is "too-many-requests" or Refusal.UnsupportedVersion || (title == Refusal.BadSync && request.IsExtended);
-            copy.NoteConnection(isOnline, copy.Status.LastError);
+            copy.NoteConnection(isOnline: title is "too-many-requests" or Refusal.UnsupportedVersion, copy.Status.LastError);
             if (title == Refusal.MarkLost && copy.Use(rules => rules.IsOfOtherUserThan(failed.Data[SyncEndpoint.UserHeader] as string)))
             {
                 copy.Use(rules => rules.ReceiveReset(request, ResetCause.OtherUser));

@@ -53,11 +53,15 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
     /// <summary>Returns false after a failure that the round can go on from.</summary>
     private async Task<bool> TrySendAsync(SyncRequest request, CancellationToken cancel)
     {
+        OlderServer? older = null;
         try
         {
-            var hasAdvanced = await exchange.RunAsync(request, cancel);
-            await NoteReplyAsync(hasAdvanced, cancel);
-            return true;
+            (var hasAdvanced, older) = await exchange.OfferAsync(request, cancel);
+            if (older is null)
+            {
+                await NoteReplyAsync(hasAdvanced, cancel);
+                return true;
+            }
         }
         catch (GossipClusterException failed) when (failed.Status == HttpStatusCode.RequestEntityTooLarge)
         {
@@ -71,16 +75,6 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
             _rateWaitsLeft--;
             await Task.Delay(pause, clock, cancel);
         }
-        catch (GossipClusterException failed) when (failed.Title == Refusal.UnsupportedVersion && request.Version == 2)
-        {
-            if (!copy.Use(rules => rules.FallBackToVersion1()))
-                throw failed.Saying($"This file has synced with version 0.6, and waits until the server has that again. {failed.Sentence}");
-        }
-        catch (GossipClusterException failed) when (failed.Title == Refusal.BadSync && request.IsExtended)
-        {
-            if (!copy.Use(rules => rules.FallBack()))
-                _uploadError = failed.Saying($"A decimal increment waits until the server takes extended steps. {failed.Sentence}");
-        }
         catch (Exception failed) when (!cancel.IsCancellationRequested && MayPassIfSmaller(failed))
         {
             copy.Use(rules => rules.Shrink(request));
@@ -88,7 +82,17 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
             _uploadError = failed;
         }
 
+        if (older is not null) FallBack(older.Lacks, older.Failure);
         return false;
+    }
+
+    /// <summary>Leaves out what the server lacks, for the rest of the round.</summary>
+    private void FallBack(Offer lacked, GossipClusterException failure)
+    {
+        if (lacked == Offer.Version2 && !copy.Use(rules => rules.FallBackToVersion1()))
+            throw failure.Saying($"This file has synced with version 0.6, and waits until the server has that again. {failure.Sentence}");
+        if (lacked == Offer.ExtendedSteps && !copy.Use(rules => rules.FallBack()))
+            _uploadError = failure.Saying($"A decimal increment waits until the server takes extended steps. {failure.Sentence}");
     }
 
     /// <summary>Reports that do not pass wait for the next round. The sync has succeeded all the same.</summary>

@@ -4,7 +4,6 @@ using GossipCluster.Client;
 using GossipCluster.Client.Differences;
 using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
-using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Offline.Writes;
 

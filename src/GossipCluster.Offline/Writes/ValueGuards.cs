@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Client.Differences;
 using GossipCluster.Json.Edits;
-using GossipCluster.Offline.Rules;
 
 namespace GossipCluster.Offline.Writes;
 

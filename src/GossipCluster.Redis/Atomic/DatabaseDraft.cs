@@ -100,6 +100,9 @@ internal sealed class DatabaseDraft(BucketDraft draft) : ICommandScope
     public Sliced<RedisReply> Call(string command, ReadOnlyMemory<byte> key, params ReadOnlyMemory<byte>[] args) =>
         Call(KeyStep.Of(command, key, args));
 
+    /// <summary>Runs a command that holds its arguments, and throws its error.</summary>
+    public Sliced<RedisReply> Call(KeyCommand command, ReadOnlyMemory<byte> key) => Call(new KeyStep(command, key, []));
+
     /// <inheritdoc cref="Call(string, ReadOnlyMemory{byte}, ReadOnlyMemory{byte}[])"/>
     public async Sliced<RedisReply> Call(KeyStep step)
     {
@@ -124,6 +127,7 @@ internal sealed class DatabaseDraft(BucketDraft draft) : ICommandScope
         var seed = (ulong)Random(int.MaxValue);
         var commands = new RunCommands([[command.Word, .. args]], OnlyReads: false, R: 1, seed, IsAtomic: true)
         {
+            Step = command,
             ReplyBytesMax = ReplyBytesMax,
             IsMemoryFull = !draft.Room.ForKey,
             FreeBytes = draft.FreeBytes,

@@ -24,7 +24,7 @@ internal static class WaitCommands
         {
             var isReady = StreamId.TryParse(wanted.Span) is null
                 ? await bucket.Call("TYPE", key) is Status type && System.Text.Ascii.Equals(wanted.Span, type.Text)
-                : await bucket.Try(KeyStep.Of("X.AFTER", key, wanted, RedisText.WordOf(1))) is Aggregate { Items.Count: > 0 };
+                : await bucket.Try(new KeyStep(StreamCommands.After(wanted, countMax: 1), key, [])) is Aggregate { Items.Count: > 0 };
             if (isReady) return Of(true);
         }
 
@@ -40,7 +40,7 @@ internal static class WaitCommands
         var keys = args.Rest();
         foreach (var key in keys)
         {
-            var entries = (Whole)await bucket.Call(DeliveryCommands.CountNew, key, group);
+            var entries = (Whole)await bucket.Call(DeliveryCommands.CountNew(group), key);
             if (entries.Value > 0) return Of(1 + ((entries.Value - 1) / count));
         }
 

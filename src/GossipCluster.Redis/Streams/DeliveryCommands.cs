@@ -6,36 +6,29 @@ namespace GossipCluster.Redis.Streams;
 /// <summary>XREADGROUP for one stream, and XACK.</summary>
 internal static class DeliveryCommands
 {
-    /// <summary>Takes group, consumer, id, the most entries, the most bytes, and maybe NOACK. Nil means that nothing is new.</summary>
-    public const string Read = "X.READGROUP";
-
-    /// <summary>Takes a group, and replies with the number of its new entries. Its errors are those for a blocked client.</summary>
-    public const string CountNew = "X.COUNTNEW";
-
     // A consumer that polls its empty history causes one write in this time.
     private const int SeenStepMilliseconds = 1000;
 
-    public static KeyCommand[] All =>
-    [
-        StreamCommands.Unwatched(Read, -7, Deliver),
-        StreamCommands.Unwatched("XACK", -4, Acknowledge),
-        StreamCommands.Command(CountNew, 3, KeyUse.Read, FindNew),
-    ];
+    public static KeyCommand Acknowledgement => StreamCommands.Unwatched("XACK", -4, Acknowledge);
 
-    private static Sliced<RedisReply> Deliver(KeyDraft key, Arguments args)
+    /// <summary>Takes the id as the client has written it, because a missing group is reported first. Nil means nothing new.</summary>
+    public static KeyCommand Read(ReadOnlyMemory<byte> group, ReadOnlyMemory<byte> id, Request read) =>
+        StreamCommands.GroupStep("XREADGROUP", key => Deliver(key, group, id, read));
+
+    /// <summary>Replies with the number of new entries for a group. Its errors are those for a blocked client.</summary>
+    public static KeyCommand CountNew(ReadOnlyMemory<byte> group) => StreamCommands.ReadingStep("XREADGROUP", key => FindNew(key, group));
+
+    private static Sliced<RedisReply> Deliver(KeyDraft key, ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> id, Request read)
     {
-        var name = args.Next();
         var group = StoredGroup.Find(key, name) ?? throw GroupErrors.NoKeyOrGroup(key, name, " in XREADGROUP with GROUP option");
-        var consumer = args.Next();
-        GroupLimits.CheckName(consumer, "consumer");
-        if (args.Take("$"))
+        GroupLimits.CheckName(read.Consumer, "consumer");
+        if (id.Span is [(byte)'$'])
             throw new RedisCommandException("ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history of "
                 + "this consumer by specifying a proper ID, or use the > ID to get new messages. "
                 + "The $ ID would just return an empty result set.");
 
         // To Redis, the greatest id is another spelling of >.
-        var after = args.Take(">") ? StreamId.Greatest : StreamId.Parse(args.Next().Span);
-        var read = new Request(consumer, CountMax: args.NextInteger(), BytesMax: args.NextInteger(), NeedsAck: !args.Take("NOACK"));
+        var after = id.Span is [(byte)'>'] ? StreamId.Greatest : StreamId.Parse(id.Span);
         return after == StreamId.Greatest ? DeliverNew(key, group, read) : DeliverAgain(key, group, read, new StreamId(after.Number + 1));
     }
 
@@ -104,11 +97,11 @@ internal static class DeliveryCommands
         return Of(count);
     }
 
-    private static async Sliced<RedisReply> FindNew(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> FindNew(KeyDraft key, ReadOnlyMemory<byte> name)
     {
         if (!key.View.IsStream) throw new RedisCommandException("UNBLOCKED the stream key no longer exists");
 
-        var group = StoredGroup.Find(key, args.Next())
+        var group = StoredGroup.Find(key, name)
             ?? throw new RedisCommandException("NOGROUP the consumer group this client was blocked on no longer exists");
         var from = group.Row.Position;
         if (StreamView.EndsBy(key.View, from.LastId)) return Of(0);
@@ -120,7 +113,7 @@ internal static class DeliveryCommands
     private static int NextRank(StreamView stream, GroupPosition from, StreamRemovals removals) =>
         stream.RankAfter(from.LastId.Number, guess: from.EntriesRead - removals.Count);
 
-    private readonly record struct Request(ReadOnlyMemory<byte> Consumer, long CountMax, long BytesMax, bool NeedsAck)
+    public readonly record struct Request(ReadOnlyMemory<byte> Consumer, long CountMax, long BytesMax, bool NeedsAck)
     {
         public bool IsComplete(List<RedisReply> entries, GroupDraft draft) => entries.Count >= CountMax || draft.CommandBytes >= BytesMax;
     }

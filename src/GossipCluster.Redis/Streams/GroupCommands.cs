@@ -10,22 +10,28 @@ internal static class GroupCommands
     // About the least size of the item of a row, without the names in it.
     private const int RowBytes = 48;
 
-    public static KeyCommand[] All =>
-    [
-        StreamCommands.Unwatched("XGROUP.CREATE", 5, Create),
-        StreamCommands.Unwatched("XGROUP.SETID", 5, SetPosition),
-        StreamCommands.Unwatched("XGROUP.DESTROY", 3, Destroy),
-        StreamCommands.Unwatched("XGROUP.CREATECONSUMER", 4, CreateConsumer),
-        StreamCommands.Unwatched("XGROUP.DELCONSUMER", 4, DeleteConsumer),
-        StreamCommands.Command("XGROUP.REQUIRE", -2, KeyUse.Read, (key, args) => Require(key, args)),
-    ];
+    public static KeyCommand Create(ReadOnlyMemory<byte> group, Start start) =>
+        StreamCommands.GroupStep("XGROUP.CREATE", key => Create(key, group, start));
+
+    public static KeyCommand SetPosition(ReadOnlyMemory<byte> group, Start start) =>
+        StreamCommands.GroupStep("XGROUP.SETID", key => SetPosition(key, group, start));
+
+    public static KeyCommand Destroy(ReadOnlyMemory<byte> group) => StreamCommands.GroupStep("XGROUP.DESTROY", key => Destroy(key, group));
+
+    public static KeyCommand CreateConsumer(ReadOnlyMemory<byte> group, ReadOnlyMemory<byte> consumer) =>
+        StreamCommands.GroupStep("XGROUP.CREATECONSUMER", key => CreateConsumer(key, GroupOf(key, group), consumer));
+
+    public static KeyCommand DeleteConsumer(ReadOnlyMemory<byte> group, ReadOnlyMemory<byte> consumer) =>
+        StreamCommands.GroupStep("XGROUP.DELCONSUMER", key => DeleteConsumer(key, GroupOf(key, group), consumer));
+
+    /// <summary>Fails without the stream, or without a group that is named.</summary>
+    public static KeyCommand Require(ReadOnlyMemory<byte>? group) => StreamCommands.ReadingStep("XGROUP", key => Require(key, group));
 
     /// <summary>Workers send this at each start, so an existing group is reported before any limit.</summary>
-    private static async Sliced<RedisReply> Create(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Create(KeyDraft key, ReadOnlyMemory<byte> name, Start start)
     {
         RequireStream(key);
-        var name = args.Next();
-        var position = NextPosition(key, args, word => StreamId.Parse(word));
+        var position = start.In(key, word => StreamId.Parse(word));
         if (StoredGroup.Find(key, name) is not null) throw new RedisCommandException("BUSYGROUP Consumer Group name already exists");
         if (key.IsMemoryFull) throw new RedisCommandException("OOM Memory is full, so no consumer group can be created.");
         GroupLimits.CheckName(name, "group");
@@ -40,19 +46,18 @@ internal static class GroupCommands
         return Ok;
     }
 
-    private static async Sliced<RedisReply> SetPosition(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> SetPosition(KeyDraft key, ReadOnlyMemory<byte> name, Start start)
     {
-        var group = NextGroup(key, args);
-        var draft = new GroupDraft(key, group) { Position = NextPosition(key, args, word => StreamId.ParseOrEnd(word)) };
+        var group = GroupOf(key, name);
+        var draft = new GroupDraft(key, group) { Position = start.In(key, word => StreamId.ParseOrEnd(word)) };
         await draft.Save();
         return Ok;
     }
 
-    private static async Sliced<RedisReply> Destroy(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> Destroy(KeyDraft key, ReadOnlyMemory<byte> name)
     {
         RequireStream(key);
         var table = new GroupTable(key);
-        var name = args.Next();
         var own = GroupRows.GroupKey(name);
         if (table.Find(own) is null) return Of(false);
 
@@ -63,10 +68,8 @@ internal static class GroupCommands
         return Of(true);
     }
 
-    private static async Sliced<RedisReply> CreateConsumer(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> CreateConsumer(KeyDraft key, StoredGroup group, ReadOnlyMemory<byte> name)
     {
-        var group = NextGroup(key, args);
-        var name = args.Next();
         if (group.FindConsumer(name) is not null) return Of(false);
 
         var draft = new GroupDraft(key, group);
@@ -75,10 +78,9 @@ internal static class GroupCommands
         return Of(true);
     }
 
-    private static async Sliced<RedisReply> DeleteConsumer(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> DeleteConsumer(KeyDraft key, StoredGroup group, ReadOnlyMemory<byte> name)
     {
-        var group = NextGroup(key, args);
-        if (group.FindConsumer(args.Next()) is not { } consumer) return Of(0);
+        if (group.FindConsumer(name) is not { } consumer) return Of(0);
 
         GroupLimits.CheckRemoval(key, 2 * consumer.PendingCount);
         await group.Table.Apply(ChangesWithout(group, consumer));
@@ -98,9 +100,9 @@ internal static class GroupCommands
         }
     }
 
-    private static RedisReply Require(KeyDraft key, Arguments args)
+    private static RedisReply Require(KeyDraft key, ReadOnlyMemory<byte>? group)
     {
-        if (args.Left > 0) NextGroup(key, args);
+        if (group is { } name) GroupOf(key, name);
         else RequireStream(key);
         return Ok;
     }
@@ -113,17 +115,16 @@ internal static class GroupCommands
             + "Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.");
     }
 
-    private static StoredGroup NextGroup(KeyDraft key, Arguments args)
+    private static StoredGroup GroupOf(KeyDraft key, ReadOnlyMemory<byte> name)
     {
         RequireStream(key);
-        var name = args.Next();
         return StoredGroup.Find(key, name) ?? throw GroupErrors.NoGroup(key, name);
     }
 
-    private static GroupPosition NextPosition(KeyDraft key, Arguments args, Func<ReadOnlySpan<byte>, StreamId> parse)
+    /// <summary>Where a group reads on. The id is as the client has written it, because a missing key is reported first.</summary>
+    public readonly record struct Start(ReadOnlyMemory<byte> Id, long? EntriesRead)
     {
-        var id = args.Take("$") ? StreamView.LastIdOf(key.View) : parse(args.Next().Span);
-        var read = args.NextInteger();
-        return new GroupPosition(id, read < 0 ? null : read);
+        public GroupPosition In(KeyDraft key, Func<ReadOnlySpan<byte>, StreamId> parse) =>
+            new(Id.Span is [(byte)'$'] ? StreamView.LastIdOf(key.View) : parse(Id.Span), EntriesRead);
     }
 }

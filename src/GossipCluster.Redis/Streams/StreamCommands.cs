@@ -24,15 +24,12 @@ internal static class StreamCommands
         Command("XRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: false)),
         Command("XREVRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: true)),
         Command("X.LAST", 2, Read, (key, _) => Of(LastIdOf(key).Word)),
-        Command("X.AFTER", 4, Read, After),
         Command("X.GET", 2, Read, async (key, _) => await Collections.Values(key, List, await key.Members(List))),
         Command("X.APPEND", -3, Write, (key, args) => Append(key, StreamId.Parse(args.Next().Span), args.Rest())),
         Command("X.ROWS", 2, Read, (key, _) => ReadRows(key)),
         Command("X.SETROWS", -3, Write, WriteRows),
-        .. GroupCommands.All,
-        .. DeliveryCommands.All,
+        DeliveryCommands.Acknowledgement,
         .. ClaimCommands.All,
-        .. StreamInfo.All,
         PendingCommand.Command,
     ];
 
@@ -42,6 +39,16 @@ internal static class StreamCommands
     /// <summary>A command that changes no entry. It also runs while memory is short, so that consumers can empty the stream.</summary>
     public static KeyCommand Unwatched(string name, int arity, Func<KeyDraft, Arguments, Sliced<RedisReply>> run) =>
         new(name, arity, Edit, run) { IsOnlyAtomic = true, IsOnStream = true, IsUnwatched = true };
+
+    /// <summary>A step of a command on the bucket, which has read the arguments. It runs on the same node, so it needs no words.</summary>
+    public static KeyCommand ReadingStep(string name, Func<KeyDraft, Sliced<RedisReply>> run) =>
+        Command(name, 2, Read, (key, _) => run(key));
+
+    /// <summary>Like <see cref="ReadingStep"/>, for a change of the groups.</summary>
+    public static KeyCommand GroupStep(string name, Func<KeyDraft, Sliced<RedisReply>> run) => Unwatched(name, 2, (key, _) => run(key));
+
+    /// <summary>The entries after an id as the client has written it. A wrong type is reported before a wrong id.</summary>
+    public static KeyCommand After(ReadOnlyMemory<byte> id, long countMax) => ReadingStep("XREAD", key => After(key, id, countMax));
 
     private static StreamId LastIdOf(KeyDraft key) => StreamView.LastIdOf(key.As(List));
 
@@ -168,11 +175,11 @@ internal static class StreamCommands
     }
 
     /// <summary>Up to so many entries after an id.</summary>
-    private static async Sliced<RedisReply> After(KeyDraft key, Arguments args)
+    private static async Sliced<RedisReply> After(KeyDraft key, ReadOnlyMemory<byte> after, long countMax)
     {
         var view = key.As(List);
-        var id = args.Take(">") ? throw new RedisCommandException(OnlyForGroups) : StreamId.Parse(args.Next().Span);
-        var count = int.CreateSaturating(args.NextInteger());
+        var id = after.Span is [(byte)'>'] ? throw new RedisCommandException(OnlyForGroups) : StreamId.Parse(after.Span);
+        var count = int.CreateSaturating(countMax);
         if (StreamView.EndsBy(view, id)) return Many([]);
 
         var stream = await StreamView.Of(key);

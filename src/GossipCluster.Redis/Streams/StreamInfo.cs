@@ -6,13 +6,14 @@ namespace GossipCluster.Redis.Streams;
 /// <summary>The subcommands of XINFO, for a stream that exists.</summary>
 internal static class StreamInfo
 {
-    public static KeyCommand[] All =>
-    [
-        StreamCommands.Command("XINFO.STREAM", 2, KeyUse.Read, (key, _) => DescribeStream(key)),
-        StreamCommands.Command("XINFO.FULL", 3, KeyUse.Read, (key, args) => DescribeAll(key, int.CreateSaturating(args.NextInteger()))),
-        StreamCommands.Command("XINFO.GROUPS", 2, KeyUse.Read, (key, _) => DescribeGroups(key)),
-        StreamCommands.Command("XINFO.CONSUMERS", 3, KeyUse.Read, (key, args) => DescribeConsumers(key, args.Next())),
-    ];
+    public static KeyCommand Stream { get; } = StreamCommands.ReadingStep("XINFO", DescribeStream);
+
+    public static KeyCommand Groups { get; } = StreamCommands.ReadingStep("XINFO", DescribeGroups);
+
+    public static KeyCommand Consumers(ReadOnlyMemory<byte> group) =>
+        StreamCommands.ReadingStep("XINFO", key => DescribeConsumers(key, group));
+
+    public static KeyCommand Full(long count) => StreamCommands.ReadingStep("XINFO", key => DescribeAll(key, int.CreateSaturating(count)));
 
     private static async Sliced<RedisReply> DescribeStream(KeyDraft key)
     {

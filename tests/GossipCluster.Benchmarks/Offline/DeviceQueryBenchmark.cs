@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text.Json;
 using GossipCluster.Client;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;

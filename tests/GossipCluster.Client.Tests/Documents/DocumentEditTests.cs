@@ -75,6 +75,19 @@ public sealed class DocumentEditTests
         AssertBody("{'set':{'/tags':[]},'expect':{'/tags':['a']}}", requests[2]);
     }
 
+    [Theory]
+    [InlineData(400, "bad-operation")]
+    [InlineData(409, Problem.OlderNodes)]
+    public async Task The_previous_release_gets_a_guard_in_place_of_the_first_primary(int status, string title)
+    {
+        const string checkedAppend = "'append':{'/notes':['b']},'expect_present':['/notes'],'local':true";
+
+        var requests = await EditAsync(job => job.Notes!.Add("b"), Stored("{'notes':['a']}"), Refusal(status, title), Done);
+
+        AssertBody($"{{{checkedAppend},'first_primary':true}}", requests[1]);
+        AssertBody($"{{{checkedAppend},'expect_missing':['/~=null']}}", requests[2]);
+    }
+
     [Fact]
     public async Task A_busy_member_that_the_callback_only_copies_is_no_longer_checked()
     {

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Tests;
@@ -58,6 +59,20 @@ public sealed class ElementWireTests
         Assert.Equal("{'l':[7,8,{'s':[1.5,2]},9],'o':{'a':1}}", copies.Merged());
         Assert.Equal(EditBytes, Show.Hex(writer.ToArray()));
         Assert.Equal(DeltaBytes[..^ReceiptBytes.Length] + ReceiptWithAttemptBytes, Show.Hex(delta.Bytes));
+    }
+
+    [Fact]
+    public void An_edit_for_the_first_primary_has_one_more_byte_and_needs_its_capability()
+    {
+        var writer = new WireWriter();
+        OperationWire.Write(writer, EveryStep with { WantsFirstPrimary = true });
+        var reader = new WireReader(writer.Written);
+
+        var read = Assert.IsType<EditDocument>(OperationWire.Read(ref reader));
+
+        Assert.Equal(EditBytes.Insert(2, "83"), Show.Hex(writer.ToArray()));
+        Assert.Equal((true, true, Capability.FirstPrimary), (read.WantsFirstPrimary, read.IsLocal, read.Needs));
+        Assert.Null(EveryStep.Needs);
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using GossipCluster.Client;
 using GossipCluster.Client.Queries;
 using GossipCluster.Extensions;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Storage;

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using GossipCluster.Json.Devices;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
@@ -112,7 +114,7 @@ public sealed class BucketCopyTests
     [InlineData(1, "uncertain")]
     public void A_repeat_is_not_sent_to_a_cluster_that_may_have_its_first_change(long uncertain, string error)
     {
-        var run = new RunOutcome(7, Start: 1, Last: 1, Uncertain: 0, [new RefusedSpan(1, 1, new Refusal("forbidden", "No."))]);
+        var run = new RunOutcome(7, Start: 1, Last: 1, Uncertain: 0, [new RefusedSpan(1, 1, new SyncError("forbidden", "No."))]);
         var first = _copy.Make([Count], Now);
         _copy.Receive(_copy.NextRequest(), Reply(last: 1) with { Era = 1, Outcomes = new(0, [run]), Ranges = [] }, Now);
         var restarted = new BucketCopy(_file, "till", () => 8);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using GossipCluster.Extensions;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Tests.Rules.Recovery;
@@ -40,7 +41,7 @@ public sealed class FailureReportsTests : DeviceTest
     {
         var copy = new BucketCopy(new MemoryBucketFile(), "till", () => 1);
         copy.Make([Step.Create("order", [])], DateTimeOffset.UnixEpoch);
-        var refused = new Outcomes(0, [new RunOutcome(1, 1, 1, 0, [new RefusedSpan(1, 1, Refusal.Withdrawn)])]);
+        var refused = new Outcomes(0, [new RunOutcome(1, 1, 1, 0, [new RefusedSpan(1, 1, new(Refusal.Withdrawn.Error))])]);
 
         foreach (var takesReports in new[] { false, true, false, true })
         {

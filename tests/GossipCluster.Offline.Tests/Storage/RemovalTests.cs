@@ -1,5 +1,6 @@
 using GossipCluster.Client;
 using GossipCluster.Extensions;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;

@@ -40,7 +40,10 @@ public sealed class ShopTests : ClusterTest
     private async Task PackAsync()
     {
         string[] names =
-            ["Core", "Json", "Documents", "Redis", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire", "Offline"];
+        [
+            "Core", "Json", "Documents", "Redis", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire",
+            "Offline",
+        ];
         foreach (var name in names)
         {
             await Command.SucceedAsync(["dotnet", "pack", $"src/GossipCluster.{name}", "--no-build", "--disable-build-servers", "-c", Repository.BuildOutput.Split('/')[1], "-o", $"{_folder}/feed"]);

@@ -6,7 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace GossipCluster.Node.Tests.Telemetry;
 
-/// <summary>What the runtime's handler for thrown exceptions meets when the heap is full, in a process with the services of a node.</summary>
+/// <summary>What the runtime's handler for exceptions meets when the heap is full, in a process with the services of a node.</summary>
 public sealed class ExceptionCounterTests
 {
     public ExceptionCounterTests() => new ServiceCollection().AddGossipClusterHttp(MemoryNode.Options);
@@ -31,7 +31,9 @@ public sealed class ExceptionCounterTests
         ThrowAndCatch(whenCounted: () =>
         {
             hasFailed = true;
+#pragma warning disable MA0012 // It stands for the exception of the runtime.
             throw new InsufficientMemoryException();
+#pragma warning restore MA0012
         });
 
         Assert.True(hasFailed);

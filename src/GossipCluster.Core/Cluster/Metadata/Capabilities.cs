@@ -9,6 +9,8 @@ namespace GossipCluster.Core.Cluster.Metadata;
 /// </remarks>
 public enum Capability : byte
 {
+    /// <summary>Reads an edit that asks for the first primary.</summary>
+    FirstPrimary = 44,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -25,7 +27,7 @@ public readonly record struct Capabilities(ulong Bits)
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
         "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections", "consumer-groups",
-        "bitmaps", "key-events", "name-feeds",
+        "bitmaps", "key-events", "name-feeds", "first-primary",
     ];
 
     /// <summary>All capabilities of this version.</summary>

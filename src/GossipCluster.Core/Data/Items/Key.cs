@@ -10,6 +10,7 @@ namespace GossipCluster.Core.Data.Items;
 /// tables, and as input of the hash that decides the partition. Keys are compared by content.
 /// <para>In an atomic bucket, the byte FF comes before the key. No text has that byte, so no other key can be mistaken for one.</para>
 /// </remarks>
+[SuppressMessage("Design", "MA0094", Justification = "The order of the flat form means nothing to users, so keys get no operators.")]
 public readonly struct Key : IEquatable<Key>
 {
     /// <summary>The longest bucket type, in bytes of UTF-8. The shortest has 1.</summary>

@@ -27,7 +27,8 @@ internal static class PackedLeaf
 
     /// <summary>Returns other keys unchanged. The result must be unpacked before its items are read.</summary>
     public static ItemTree Pack(ItemTree tree) =>
-        tree.Root is byte[] { Length: > ItemTree.LeafBytesMax and <= ItemTree.PackedLeafBytesMax } leaf && ItemLayout.Of(tree.Type).Shape.IsPacked
+        tree.Root is byte[] { Length: > ItemTree.LeafBytesMax and <= ItemTree.PackedLeafBytesMax } leaf
+        && ItemLayout.Of(tree.Type).Shape.IsPacked
             ? new ItemTree(Pack(leaf))
             : tree;
 

@@ -53,7 +53,8 @@ public sealed class LocalWrites
 
         // Plain adds, increments and assignments ignore the context.
         var definition = TypeDefinition.Of(type);
-        var isObserving = context.Observed is not null && (operation.Removes || operation is Procedure || definition.Policy.WritesAfterBarrier);
+        var isObserving = context.Observed is not null
+            && (operation.Removes || operation is Procedure || definition.Policy.WritesAfterBarrier);
         var observed = isObserving ? _durable.Table.Resolve(context.Observed!) : null;
         var missing = observed is null ? DotSet.Empty : _pending.Unseen(observed);
         if (!missing.IsEmpty && !context.AcceptsUnseen)

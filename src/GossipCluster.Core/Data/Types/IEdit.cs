@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>An <see cref="Operation"/> that changes a value in place. Its effect can depend on that value, also without a decision.</summary>
+/// <summary>An <see cref="Operation"/> that changes a value in place. Its effect can depend on it, even without a decision.</summary>
 public interface IEdit
 {
     /// <summary>True if only a primary that has the whole key can run it, even with a context.</summary>

@@ -2,7 +2,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Computes the value of a small key faster than a <see cref="ValueBuilder"/>. Each method returns null to leave it to that.</summary>
+/// <summary>Computes the value of a small key faster than a <see cref="ValueBuilder"/>. A method returns null if it cannot.</summary>
 public interface IFastReader
 {
     /// <summary>The largest key that it is asked for.</summary>

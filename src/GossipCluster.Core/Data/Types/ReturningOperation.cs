@@ -3,7 +3,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>An operation that returns an <see cref="OperationResult"/>. It cannot be the content of a condition or of a replacement.</summary>
+/// <summary>An operation that returns an <see cref="OperationResult"/>. It cannot be inside a condition or a replacement.</summary>
 public abstract record ReturningOperation : Operation
 {
     private protected ReturningOperation(DataType type)

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Data.Transactions;
-using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Core.Slicing;

@@ -1,5 +1,4 @@
 using GossipCluster.Core.Causality;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Rounds;

@@ -54,7 +54,9 @@ internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
         _visited,
         _buckets.IsExact)
     {
-        Capacities = [.. _uses.Concat(features.SelectMany(feature => feature.NearLimits)).GroupBy(use => use.Kind).SelectMany(CapacityUse.Fullest)],
+        Capacities = [.. _uses.Concat(features.SelectMany(feature => feature.NearLimits))
+            .GroupBy(use => use.Kind)
+            .SelectMany(CapacityUse.Fullest)],
     };
 
     /// <summary>Adds a replica. Its keys may change between slices, and it may get another table.</summary>

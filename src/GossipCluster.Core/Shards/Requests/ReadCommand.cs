@@ -46,6 +46,10 @@ public abstract record ReadReply
     /// <param name="Clock">What the read has seen.</param>
     public sealed record NotFound(DotSet Clock) : ReadReply;
 
+    /// <summary>The answer to a <see cref="DecidedRead"/>.</summary>
+    /// <param name="Result">What its question has returned.</param>
+    public sealed record Answered(OperationResult? Result) : ReadReply;
+
     /// <summary>503: the quorum was not met, or the request timed out.</summary>
     /// <param name="Sentence">The reason for the client, without a newline.</param>
     public sealed record Unsatisfied(string Sentence) : ReadReply;

@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Marks;
@@ -59,7 +60,7 @@ internal sealed class MarkReading
     public bool HasIds(Change change) => change.UniqueId != 0 && _runs.GetValueOrDefault(change.Run) is { Head: not 0 };
 
     public Refusal? RefusalOf(Change change) =>
-        _runs[change.Run].Refused.FirstOrDefault(span => span.First <= change.Number && change.Number <= span.Last)?.Refusal;
+        _runs[change.Run].RefusalOf(change.Number) is { } refusal ? new Refusal(refusal.Error, refusal.Message) : null;
 
     public Verdict VerdictOf(Change change)
     {

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using GossipCluster.Json;
-using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Recovery;
 

@@ -12,7 +12,7 @@ internal sealed class StreamRead
     private readonly ReadOnlyMemory<byte>[] _keys;
     private readonly ReadOnlyMemory<byte>[] _ids;
     private ReadOnlyMemory<byte>[]? _groupAndConsumer;
-    private ReadOnlyMemory<byte>[] _noAck = [];
+    private bool _needsAck = true;
     private long _count;
     private TimeSpan? _timeout;
 
@@ -69,15 +69,16 @@ internal sealed class StreamRead
     private async Sliced<RedisReply> ReadAfter(DatabaseDraft bucket, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> id)
     {
         var after = id.Span is [(byte)'$'] ? WordOf(await bucket.Call(Blocking.LastId, key)) : id;
-        var entries = (Aggregate)await bucket.Call("X.AFTER", key, after, RedisText.WordOf(Count));
+        var entries = (Aggregate)await bucket.Call(StreamCommands.After(after, Count), key);
         return entries.Items.Count > 0 ? entries : Nil;
     }
 
     /// <summary>The streams get equal shares of the reply, so that a long one does not starve the others.</summary>
     private Sliced<RedisReply> Deliver(DatabaseDraft bucket, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> id)
     {
-        var bytesMax = RedisText.WordOf(GroupLimits.CommandBytesMax / _keys.Length);
-        return bucket.Call(DeliveryCommands.Read, key, [.. _groupAndConsumer!, id, RedisText.WordOf(Count), bytesMax, .. _noAck]);
+        var bytesMax = GroupLimits.CommandBytesMax / _keys.Length;
+        var read = new DeliveryCommands.Request(Consumer: _groupAndConsumer![1], Count, bytesMax, _needsAck);
+        return bucket.Call(DeliveryCommands.Read(group: _groupAndConsumer[0], id, read), key);
     }
 
     private void ReadOption(Arguments args, bool isOfGroup)
@@ -85,7 +86,7 @@ internal sealed class StreamRead
         if (args.Take("COUNT")) _count = args.NextInteger();
         else if (args.Take("BLOCK")) _timeout = ReadTimeout(args);
         else if (args.Left > 2 && args.Take("GROUP")) _groupAndConsumer = isOfGroup ? args.Next(2) : throw OnlyForGroups("GROUP");
-        else if (args.Take("NOACK")) _noAck = isOfGroup ? [RedisText.WordOf("NOACK")] : throw OnlyForGroups("NOACK");
+        else if (args.Take("NOACK")) _needsAck = isOfGroup ? false : throw OnlyForGroups("NOACK");
         else throw RedisCommandException.Syntax;
     }
 

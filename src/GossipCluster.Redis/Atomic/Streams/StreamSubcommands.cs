@@ -1,4 +1,5 @@
 using GossipCluster.Core.Slicing;
+using GossipCluster.Redis.Streams;
 using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Redis.Atomic.Streams;
@@ -37,7 +38,9 @@ internal static class StreamSubcommands
         {
             ("HELP", 0) => Many(GroupHelp.Select(line => new Status(line))),
             ("CREATE" or "SETID", >= 3) => SetPosition(bucket, args, creates: subcommand == "CREATE"),
-            ("DESTROY", 2) or ("CREATECONSUMER" or "DELCONSUMER", 3) => bucket.Call($"XGROUP.{subcommand}", args.Next(), args.Rest()),
+            ("DESTROY", 2) => bucket.Call(key: args.Next(), command: GroupCommands.Destroy(args.Next())),
+            ("CREATECONSUMER", 3) => bucket.Call(key: args.Next(), command: GroupCommands.CreateConsumer(args.Next(), args.Next())),
+            ("DELCONSUMER", 3) => bucket.Call(key: args.Next(), command: GroupCommands.DeleteConsumer(args.Next(), args.Next())),
             _ => throw RedisCommandException.Subcommand("XGROUP", args.Words[1]),
         };
     }
@@ -63,11 +66,12 @@ internal static class StreamSubcommands
         if (hasTooMany)
         {
             // A missing key or group is reported first.
-            await bucket.Call("XGROUP.REQUIRE", key, creates ? [] : [group]);
+            await bucket.Call(GroupCommands.Require(creates ? default(ReadOnlyMemory<byte>?) : group), key);
             throw RedisCommandException.Subcommand("XGROUP", args.Words[1]);
         }
 
-        return await bucket.Call(creates ? "XGROUP.CREATE" : "XGROUP.SETID", key, group, id, RedisText.WordOf(read));
+        var start = new GroupCommands.Start(id, read < 0 ? null : read);
+        return await bucket.Call(creates ? GroupCommands.Create(group, start) : GroupCommands.SetPosition(group, start), key);
     }
 
     private static async Sliced<RedisReply> Describe(DatabaseDraft bucket, Arguments args)
@@ -81,12 +85,15 @@ internal static class StreamSubcommands
 
         // A wrong type is reported before a wrong option.
         await bucket.Call(Blocking.LastId, key);
-        return await ((subcommand, args.Left) switch
+        var description = (subcommand, args.Left) switch
         {
-            ("STREAM" or "GROUPS", 0) or ("CONSUMERS", 1) => bucket.Call($"XINFO.{subcommand}", key, args.Rest()),
-            ("STREAM", 1 or 3) => bucket.Call("XINFO.FULL", key, RedisText.WordOf(FullCountOf(args))),
+            ("STREAM", 0) => StreamInfo.Stream,
+            ("STREAM", 1 or 3) => StreamInfo.Full(FullCountOf(args)),
+            ("GROUPS", 0) => StreamInfo.Groups,
+            ("CONSUMERS", 1) => StreamInfo.Consumers(args.Next()),
             _ => throw RedisCommandException.Subcommand("XINFO", args.Words[1]),
-        });
+        };
+        return await bucket.Call(description, key);
     }
 
     private static long FullCountOf(Arguments args)

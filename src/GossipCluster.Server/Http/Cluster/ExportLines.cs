@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
-using GossipCluster.Client.Devices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Json.Devices;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Data.Types;
 using GossipCluster.Node.Http.Messages;

@@ -1,8 +1,8 @@
 using System.Text.Json;
-using GossipCluster.Client.Devices;
 using GossipCluster.Documents.Devices;
 using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Queries;
+using GossipCluster.Json.Devices.Requests;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Devices;

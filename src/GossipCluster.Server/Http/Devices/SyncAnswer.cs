@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using GossipCluster.Client.Devices;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Json.Devices;
 using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Devices;

@@ -1,5 +1,4 @@
 using GossipCluster.Actors.Hosting;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Devices;
 using GossipCluster.Node.Http.Data;

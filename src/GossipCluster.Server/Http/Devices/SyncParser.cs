@@ -1,10 +1,11 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using GossipCluster.Client.Devices;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Json.Devices;
+using GossipCluster.Json.Devices.Requests;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 

@@ -1,7 +1,6 @@
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Data.Replicas;
-using GossipCluster.Documents.Indexes;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;

@@ -1,7 +1,6 @@
 using GossipCluster.Actors.Feeds;
 using GossipCluster.Actors.Metadata;
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Redis.Tracking;

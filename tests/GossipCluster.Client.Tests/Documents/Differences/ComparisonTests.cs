@@ -167,7 +167,7 @@ public sealed class ComparisonTests
 
     [Fact]
     public void A_sum_in_place_of_a_null_starts_from_a_default() => Assert.Equal(
-        "default:{/hours:0},increment:{/hours:1},expect_missing:[/~=null],expect:{/hours:null},local:true",
+        "default:{/hours:0},increment:{/hours:1},first_primary:true,expect:{/hours:null},local:true",
         Sent("{'hours':null}", job => job.Hours = 1));
 
     [Fact]

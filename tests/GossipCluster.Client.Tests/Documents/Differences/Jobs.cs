@@ -74,6 +74,9 @@ internal static partial class Jobs
 
         public List<string>? Tags { get; set; }
 
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public List<string>? Notes { get; set; }
+
         public SortedSet<string>? Set { get; set; }
 
         public Stack<int>? Stack { get; set; }

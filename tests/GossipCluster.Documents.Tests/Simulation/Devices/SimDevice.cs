@@ -1,5 +1,6 @@
 using GossipCluster.Client;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;

@@ -5,8 +5,10 @@ using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Json.Devices;
 using static GossipCluster.Core.Data.Types.DocumentSteps;
 using Protocol = GossipCluster.Offline.Protocol;
+using Replies = GossipCluster.Json.Devices.Replies;
 
 namespace GossipCluster.Simulation.Tests.Devices;
 
@@ -54,32 +56,32 @@ internal static class Translation
         return new RangeQuestion(range, question.Sum, question.Tags);
     }
 
-    public static Protocol.SyncReply ToDevice(DeviceReply reply)
+    public static Replies.SyncReply ToDevice(DeviceReply reply)
     {
         var version = reply.Origin == 0 ? 1 : 2;
         var outcomes = reply.Outcomes is { } known
-            ? new Protocol.Outcomes(known.Forgotten, [.. known.Runs.Select(run => ToDevice(run, version))]) { Recent = reply.Recent }
+            ? new Replies.Outcomes(known.Forgotten, [.. known.Runs.Select(run => ToDevice(run, version))]) { Recent = reply.Recent }
             : null;
         var ranges = reply.Ranges.Select(answer => ToDevice(answer, version));
-        return new Protocol.SyncReply(reply.Mark, reply.Revision, reply.Epoch, outcomes, [.. ranges])
+        return new Replies.SyncReply(reply.Mark, reply.Revision, reply.Epoch, outcomes, [.. ranges])
         {
             Version = version, Era = reply.Era, Origin = reply.Origin,
         };
     }
 
-    private static Protocol.RunOutcome ToDevice(DeviceRun run, int version) =>
+    private static Replies.RunOutcome ToDevice(DeviceRun run, int version) =>
         new(run.Id, run.Start, run.Last, run.Uncertain, [.. run.Refused.Select(ToDevice)]) { Head = version > 1 ? run.Head : 0 };
 
-    private static Protocol.RefusedSpan ToDevice(RefusedSpan span) =>
-        new(span.First, span.Last, new Protocol.Refusal(span.Refusal.Error, span.Refusal.Message));
+    private static Replies.RefusedSpan ToDevice(RefusedSpan span) =>
+        new(span.First, span.Last, new SyncError(span.Refusal.Error, span.Refusal.Message));
 
-    private static Protocol.RangeAnswer ToDevice(RangeAnswer answer, int version) =>
+    private static Replies.RangeAnswer ToDevice(RangeAnswer answer, int version) =>
         new(answer.Range.ToString(), answer.Sums, [.. answer.Documents.Select(one => ToDevice(one, version))], answer.Gone)
         {
             Kept = answer.Kept,
         };
 
-    private static Protocol.TaggedDocument ToDevice(TaggedDocument document, int version) =>
+    private static Replies.TaggedDocument ToDevice(TaggedDocument document, int version) =>
         new(document.Name, document.Tag, Encoding.UTF8.GetString(document.Json.Span)) { Identity = version > 1 ? document.Identity : null };
 
     /// <summary>Reads only edits of the members at the top of a document.</summary>

@@ -38,6 +38,22 @@ public sealed class LocalGuardTests
         }
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 2)]
+    public void Only_the_first_primary_knows_of_a_concurrent_remove(bool wantsFirstPrimary, int passing)
+    {
+        var story = Started();
+        Assert.Null(ProblemOf(story, Send(story, story.A, Edit("/l", Set("[1]")), decides: true)));
+        story.Wait(1);
+        var remove = Edit("/l", Remove) with { IsLocal = true, Expect = [Expecting("/l", "[1]")] };
+        var append = Edit("/l", Append("2")) with { IsLocal = true, Expect = [Present("/l")], WantsFirstPrimary = wantsFirstPrimary };
+
+        Answer[] answers = [Send(story, story.A, remove), Send(story, story.B, append)];
+
+        Assert.Equal(passing, answers.Count(answer => ProblemOf(story, answer) is null));
+    }
+
     [Fact]
     public void Each_side_of_a_split_checks_its_own_edits()
     {

@@ -38,7 +38,8 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
             case QueryStep.Search search:
                 SearchAll(search);
                 break;
-            case QueryStep.Decide { Command: var command }:
+            case QueryStep.Decide decision:
+                var command = decision.Command.ToDecision();
                 var address = new ReplicaAddress(command.Quorum.N, world.PartitionOf(command.Key));
                 at.Do(shard => shard.Write(new Later<WriteReply>(world, Decided), command, address, trace: null));
                 break;
@@ -79,7 +80,7 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
 
     private void Decided(WriteReply reply)
     {
-        _page.Strategy.Decided(reply);
+        _page.Strategy.Decided(DecidedRead.ReplyOf(reply));
         Advance();
     }
 
@@ -87,7 +88,10 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
     {
         SortedDictionary<int, Findings> results = [];
         foreach (var (place, order) in step.Orders.Index())
-            at.Do(shard => shard.Parts.Find<Searches>().Begin(new Later<Findings>(world, found => Receive(place, found)), order, step.Timeout));
+        {
+            var reply = new Later<Findings>(world, found => Receive(place, found));
+            at.Do(shard => shard.Parts.Find<Searches>().Begin(reply, order, step.Timeout));
+        }
 
         void Receive(int place, Findings findings)
         {

@@ -123,7 +123,8 @@ internal sealed class TransferClients(Random random, QueryMutant mutant = QueryM
     private SimNode? AnyNode(Simulation world) =>
         world.Nodes[random.Next(world.Nodes.Count)] is { IsAlive: true, KnowsTypes: true } node ? node : null;
 
-    private sealed record Answer(GossipCluster.Documents.Queries.Search Search, List<Transfer> Acknowledged, int SentCount, QueryReply.Page Page);
+    private sealed record Answer(
+        GossipCluster.Documents.Queries.Search Search, List<Transfer> Acknowledged, int SentCount, QueryReply.Page Page);
 
     private sealed record Transfer(string Name, string From, string To) : IReply<WriteReply>
     {

@@ -1,4 +1,5 @@
 using GossipCluster.Extensions;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;

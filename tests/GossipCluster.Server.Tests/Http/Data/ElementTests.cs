@@ -45,6 +45,8 @@ public sealed class ElementTests(RedisNode node)
     [InlineData("{'expect_hash':{'/l':'ab'}}", "400 bad-operation", "32 hexadecimal digits")]
     [InlineData("{'expect_present':['/l/~=2#3'],'set':{'/a':1}}", "412 guard-failed", "is missing")]
     [InlineData("{'expect_missing':['/l/~=2'],'set':{'/a':1},'local':true}", "412 local-guard-failed", "exists")]
+    [InlineData("{'expect_present':['/x'],'set':{'/a':1},'local':true,'first_primary':true}", "412 local-guard-failed", "is missing")]
+    [InlineData("{'set':{'/a':1},'first_primary':1}", "400 bad-operation", "first_primary")]
     public async Task An_edit_that_does_not_fit_says_why_and_changes_nothing(string edit, string problem, string cause)
     {
         await _document.PutAsync(Json(Start));

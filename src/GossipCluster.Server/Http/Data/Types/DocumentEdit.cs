@@ -19,6 +19,7 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
     private SentPointer _place;
     private Placement _entry = EmptyEntry;
     private bool _isLocal;
+    private bool _wantsFirstPrimary;
 
     public Operation Read(ref OperationParser parser)
     {
@@ -26,7 +27,7 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         ReadParts(ref parser);
         if (!parser.HasFailed && _steps.Sort() is { } overlap) parser.Fail(overlap);
         if (parser.HasFailed) return Operation.Delete.Instance;
-        return new EditDocument(_steps.Root()) { Expect = _expected, IsLocal = _isLocal };
+        return new EditDocument(_steps.Root()) { Expect = _expected, IsLocal = _isLocal, WantsFirstPrimary = _wantsFirstPrimary };
     }
 
     protected override void TakeRoot() => _place = SentPointer.Root;
@@ -36,6 +37,7 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
     protected override void TakeStep(ref OperationParser json, EditPart part)
     {
         if (part.Kind == EditKind.Local) _isLocal = true;
+        else if (part.Kind == EditKind.FirstPrimary) _wantsFirstPrimary = true;
         else if (part.Kind == EditKind.Arrange) AddPlacements(ref json);
         else if (EditGrammar.IsGuard(part.Kind)) _expected.Add(ReadGuard(ref json, part.Kind));
         else Add(ref json, ReadStep(ref json, part.Kind, _place.Names.Length));

@@ -172,7 +172,8 @@ internal ref struct OperationParser : IJsonTokens
     }
 
     /// <summary>Reads a number, also from a string such as <c>"-inf"</c>; null if the token is something else.</summary>
-    public readonly double? Real() => Token is JsonTokenType.Number or JsonTokenType.String ? GossipCluster.Redis.RedisText.RealOf(_reader.ValueSpan) : null;
+    public readonly double? Real() =>
+        Token is JsonTokenType.Number or JsonTokenType.String ? GossipCluster.Redis.RedisText.RealOf(_reader.ValueSpan) : null;
 
     /// <summary>Reads an array of elements of a set.</summary>
     public void Elements(DataType type, long start, List<ReadOnlyMemory<byte>> elements)

@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using static GossipCluster.Simulation.Tests.Devices.Fleets.FleetPromises;

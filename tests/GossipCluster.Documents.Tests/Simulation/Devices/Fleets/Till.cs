@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Tests;
@@ -120,7 +121,7 @@ internal sealed partial class Till
 
     public void Receive(SyncRequest request, SyncReply reply, int cluster)
     {
-        Check.That(reply.Answers(request), $"{this} would not accept its reply");
+        Check.That(request.IsAnsweredBy(reply), $"{this} would not accept its reply");
         var runs = reply.Outcomes?.Runs.Select(run => $"{run.Start}.{run.Last}") ?? [];
         World.Trace($"{this} gets revision {reply.Revision} [{string.Join(' ', runs)}], {reply.Ranges.Count} ranges of cluster {cluster}");
         var before = new Dictionary<string, TaggedDocument?>(_file.Load().Documents);

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace GossipCluster.Client.Devices;
+namespace GossipCluster.Json.Devices.Requests;
 
 /// <summary>What the application and the node both know about <see cref="SyncRequest.Access"/>.</summary>
 internal static class SentAccess

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace GossipCluster.Offline.Protocol;
+namespace GossipCluster.Json.Devices.Replies;
 
 /// <summary>Reads replies. It ignores unknown members, because a device can be years older than its cluster.</summary>
 internal static class ReplyJson
@@ -20,14 +20,25 @@ internal static class ReplyJson
         }
     }
 
+    /// <summary>Reads only the outcomes from the beginning of a reply; null if it has none.</summary>
+    public static Outcomes? FindOutcomes(ReadOnlySpan<byte> head)
+    {
+        var json = new Utf8JsonReader(head, isFinalBlock: false, state: default);
+        while (json.Read())
+        {
+            if (json is { CurrentDepth: 1, TokenType: JsonTokenType.PropertyName } && json.ValueTextEquals("outcomes"u8))
+                return OutcomesOf(JsonElement.ParseValue(ref json));
+        }
+
+        return null;
+    }
+
     private static SyncReply ReplyOf(JsonElement reply)
     {
         var version = Member(reply, "version").GetInt32();
         if (version is not (1 or 2)) throw new FormatException("It has another version.");
 
-        var outcomes = reply.TryGetProperty("outcomes", out var mark)
-            ? new Outcomes(Number(mark, "forgotten"), List(mark, "runs", RunOf)) { Recent = List(mark, "recent", HashOf) }
-            : null;
+        var outcomes = reply.TryGetProperty("outcomes", out var mark) ? OutcomesOf(mark) : null;
         var ranges = List(reply, "ranges", AnswerOf);
         return new SyncReply(HashOf(Member(reply, "mark")), Number(reply, "revision"), Number(reply, "epoch"), outcomes, ranges)
         {
@@ -38,6 +49,9 @@ internal static class ReplyJson
         };
     }
 
+    private static Outcomes OutcomesOf(JsonElement mark) =>
+        new(Number(mark, "forgotten"), List(mark, "runs", RunOf)) { Recent = List(mark, "recent", HashOf) };
+
     private static RunOutcome RunOf(JsonElement run) =>
         new(HashOf(Member(run, "run")), Number(run, "start"), Number(run, "last"), Number(run, "uncertain"), List(run, "refused", SpanOf))
         {
@@ -45,7 +59,7 @@ internal static class ReplyJson
         };
 
     private static RefusedSpan SpanOf(JsonElement span) =>
-        new(Number(span, "first"), Number(span, "last"), new Refusal(Text(span, "error"), Text(span, "message")));
+        new(Number(span, "first"), Number(span, "last"), new SyncError(Text(span, "error"), Text(span, "message")));
 
     private static RangeAnswer AnswerOf(JsonElement range)
     {

@@ -1,4 +1,4 @@
-namespace GossipCluster.Offline.Protocol;
+namespace GossipCluster.Json.Devices.Replies;
 
 /// <summary>The mark and some ranges, all of one moment. It has no outcomes if the device knows them all.</summary>
 internal sealed record SyncReply(ulong Mark, long Revision, long Epoch, Outcomes? Outcomes, IReadOnlyList<RangeAnswer> Ranges)
@@ -16,18 +16,6 @@ internal sealed record SyncReply(ulong Mark, long Revision, long Epoch, Outcomes
 
     /// <summary>Stands for the user who was signed in. Null from an endpoint of version 0.6.</summary>
     public string? User { get; init; }
-
-    /// <summary>False for the reply to another request, such as one that a proxy has cached.</summary>
-    public bool Answers(SyncRequest request)
-    {
-        if (Version != request.Version) return false;
-
-        var asked = request.Ranges.Take(Ranges.Count).Select(question => question.Prefix);
-        if (!asked.SequenceEqual(Ranges.Select(answer => answer.Prefix), StringComparer.Ordinal)) return false;
-        if (request.Mark is null) return Outcomes is not null;
-        if (Era != request.Era) return Mark == request.Mark && Outcomes is not null && Ranges.Count == 0;
-        return Mark == request.Mark && (Outcomes is null ? Revision == request.Revision : Revision >= request.Revision);
-    }
 }
 
 /// <summary>The runs that a mark lists, and the greatest start of those that it has dropped.</summary>
@@ -44,15 +32,17 @@ internal sealed record RunOutcome(ulong Run, long Start, long Last, long Uncerta
 {
     /// <summary>The id of the last change; 0 if it came without one.</summary>
     public ulong Head { get; init; }
+
+    public SyncError? RefusalOf(long number) => Refused.FirstOrDefault(span => span.First <= number && number <= span.Last)?.Refusal;
 }
 
-internal sealed record RefusedSpan(long First, long Last, Refusal Refusal);
+internal sealed record RefusedSpan(long First, long Last, SyncError Refusal);
 
 /// <summary>Either the sums of the 16 smaller ranges, or all that the device needs to make the range equal.</summary>
 internal sealed record RangeAnswer(
     string Prefix, IReadOnlyList<ulong>? Sums, IReadOnlyList<TaggedDocument> Documents, IReadOnlyList<ulong> Gone)
 {
-    /// <summary>Further documents, as positions in <see cref="SyncRequest.Have"/>.</summary>
+    /// <summary>Further documents, as positions in <see cref="Requests.SyncRequest.Have"/>.</summary>
     public IReadOnlyList<int> Kept { get; init; } = [];
 }
 

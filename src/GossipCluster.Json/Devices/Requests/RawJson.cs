@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace GossipCluster.Client.Devices;
+namespace GossipCluster.Json.Devices.Requests;
 
 /// <summary>A JSON value that is passed on byte for byte. Reading notes only its place, which takes no memory.</summary>
 [JsonConverter(typeof(Converter))]

@@ -5,13 +5,14 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
 
-namespace GossipCluster.Client.Devices;
+namespace GossipCluster.Json.Devices.Requests;
 
-/// <summary>The request of a device (docs/reference/offline-protocol.md). The application and the node both read it with this.</summary>
+/// <summary>The request of a device (docs/reference/offline-protocol.md). Device, application and node all use this form.</summary>
 /// <remarks>Unknown and duplicate members are errors, so a newer node cannot find anything that the application has not seen.</remarks>
 internal sealed partial record SyncRequest(
     int Version, string Device, Hex? Mark = null, long Revision = 0, long? Epoch = null,
-    IReadOnlyList<SentChange>? Changes = null, IReadOnlyList<AskedRange>? Ranges = null, int Wait = 0)
+    IReadOnlyList<SentChange>? Changes = null, IReadOnlyList<AskedRange>? Ranges = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Wait = 0)
 {
     public const int VersionMax = 2;
     public const int BytesMax = (1 << 20) + (256 << 10);
@@ -81,6 +82,11 @@ internal sealed partial record SyncRequest(
     /// <summary>The part of the request's length that counts for its limits. A device does not know how long its selections are.</summary>
     public int WithoutAccess(int bytes) => Access.IsAbsent ? bytes : bytes - Access.Bytes.Length - SentAccess.FrameBytes;
 
+    /// <summary>The bytes that a part takes in a request.</summary>
+    public static int BytesOf<TPart>(TPart part) => JsonSerializer.SerializeToUtf8Bytes(part, typeof(TPart), Form).Length;
+
+    public byte[] ToUtf8() => JsonSerializer.SerializeToUtf8Bytes(this, Form.SyncRequest);
+
     /// <summary>Refusals can make a request too long. Its last changes are then left out, and the device sends them again.</summary>
     public string ToJson()
     {
@@ -143,15 +149,3 @@ internal sealed partial record SyncRequest(
 
 /// <summary>What a device has in one range.</summary>
 internal sealed record AskedRange(string Prefix, Hex? Sum = null, IReadOnlyList<Hex>? Tags = null);
-
-/// <summary>Why a request or a change is refused: a code for programs, and a message for people.</summary>
-internal sealed record SyncError(string Error, string Message = "")
-{
-    public const string UnsupportedVersion = "unsupported-version";
-
-    public static SyncError NotExtended { get; } = new(
-        "bad-operation",
-        "Without \"extended\":true, a change cannot name elements or use newer parts of an edit, and an increment is a 64-bit integer.");
-
-    public static SyncError BadSync(string message) => new("bad-sync", message);
-}

@@ -1,8 +1,7 @@
 using System.Text;
-using GossipCluster.Documents.Indexes;
 using GossipCluster.Json.Conditions;
 
-namespace GossipCluster.Documents.Tests.Indexes;
+namespace GossipCluster.Json.Tests.Conditions;
 
 public sealed class TimeSpellingsTests
 {

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace GossipCluster.Client.Devices;
+namespace GossipCluster.Json.Devices;
 
 /// <summary>32 bits as 8 lowercase hexadecimal digits: the identity of a document.</summary>
 [JsonConverter(typeof(Converter))]

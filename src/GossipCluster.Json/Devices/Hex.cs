@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace GossipCluster.Client.Devices;
+namespace GossipCluster.Json.Devices;
 
 /// <summary>64 bits as 16 lowercase hexadecimal digits. As a number, JavaScript would round them.</summary>
 [JsonConverter(typeof(Converter))]

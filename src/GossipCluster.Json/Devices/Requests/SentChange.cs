@@ -1,4 +1,6 @@
-namespace GossipCluster.Client.Devices;
+using System.Text.Json.Serialization;
+
+namespace GossipCluster.Json.Devices.Requests;
 
 /// <summary>One change of an upload.</summary>
 internal sealed record SentChange(
@@ -26,4 +28,4 @@ internal sealed record SentRepeat(Hex Id, Hex? Run = null, long? Number = null);
 /// <summary>A refused or uncertain change that a device reports to the application.</summary>
 internal sealed record SentFailure(
     Hex Id, string Error, string Message = "", DateTimeOffset? MadeAt = null, RawJson? Operations = null, bool Repeated = false,
-    bool Parked = false);
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Parked = false);
