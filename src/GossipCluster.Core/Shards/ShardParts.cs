@@ -45,7 +45,7 @@ internal sealed class ShardParts
         Hints = Add(new Hints(shard, Replicas, hintRoom, Handoff));
         Draining = Add(new Draining(shard, Replicas, Handoff));
         var census = Add(new Census(shard, Replicas));
-        var voting = Add(new Voting(shard, Replicas, census, voters));
+        var voting = Add(new Voting(shard, Replicas, census, Room, voters));
 
         Running = Add(new RunningRequests());
         var tenures = Add(new Tenures(shard, census, voting));

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Paxos;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Requests;
 
@@ -242,6 +243,21 @@ public sealed class ReconfigurationTests
         var calls = s.World.Nodes.Select(node => s.Run(node, "SET ours XX")).ToList();
 
         Assert.All(calls, call => Assert.InRange(call.End - call.Start, TimeSpan.Zero, TimeSpan.FromMilliseconds(200)));
+    }
+
+    [Fact]
+    public void A_new_primary_with_full_memory_leaves_the_reconfiguration_to_the_next_one()
+    {
+        var s = new Story(change: Story.SixMembers);
+        s.Run(s.A, "SET mine");
+        var next = Others(s);
+        next[0].Do(shard => shard.SeeMemory(new MemoryUse(93_000, LimitBytes: 100_000)));
+        s.Prefer(next, s.World.Nodes);
+
+        var call = s.Run(next[1], "GET");
+
+        Assert.Equal("mine", call.Text);
+        Assert.InRange(call.End - call.Start, TimeSpan.Zero, TimeSpan.FromMilliseconds(450));
     }
 
     [Fact]

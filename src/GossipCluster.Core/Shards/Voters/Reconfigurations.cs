@@ -101,11 +101,11 @@ internal sealed class Reconfigurations(VoterReplica replica, Founding founding, 
         return [.. _shard.View.Ring.Members.Select(member => member.Name).Union(departed)];
     }
 
-    /// <summary>Old voters go first, because they have the data. A node with a slow disk goes last.</summary>
+    /// <summary>Old voters go first, because they have the data. A node that is slow or too full to fetch it goes last.</summary>
     private TimeSpan Delay()
     {
         var able = _view.Primaries.Where(node => _shard.Reaches(node) && replica.ReadinessOf(node) is not { MayLead: false });
-        var inOrder = able.OrderByDescending(_view.MayVote).ToList();
+        var inOrder = able.OrderBy(replica.IsSpared).ThenByDescending(_view.MayVote).ToList();
         var place = replica.Hosted.HasSlowDisk ? _view.Primaries.Length : inOrder.IndexOf(_shard.Self);
         if (_view.Group.Promise is not { } promise || promise == _ended || !_shard.Reaches(promise.Proposer.Node)) return Turn * place;
 

@@ -10,7 +10,8 @@ namespace GossipCluster.Core.Shards.Voters;
 internal sealed record VotersChanged : ShardEffect;
 
 /// <summary>Stores the <see cref="VoterState"/> of one replica, and remembers what other nodes have reported about themselves.</summary>
-internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, VoterRules rules, Backlogs backlogs) : IVoterReader
+internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, VoterRules rules, Backlogs backlogs, PrimaryRoom room)
+    : IVoterReader
 {
     private readonly Dictionary<string, NodeName[]> _primaries = new(StringComparer.Ordinal);
 
@@ -109,6 +110,9 @@ internal sealed class VoterReplica(ShardContext shard, HostedReplica hosted, Vot
     public bool IsRemoved(NodeName node) => shard.View.Departed.Contains(node);
 
     public Readiness? ReadinessOf(NodeName node) => node == shard.Self ? OwnReadiness : _readiness.GetValueOrDefault(node);
+
+    /// <inheritdoc cref="PrimaryRoom.IsSpared"/>
+    public bool IsSpared(NodeName node) => room.IsSpared(hosted, node);
 
     public void NoteReadiness(NodeName node, Readiness readiness) => _readiness[node] = readiness;
 

@@ -8,7 +8,7 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Keeps the configurations in step with the ring, for decisions and for rights to limits (docs/deciding.md).</summary>
-internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census census, VoterRules rules) : ShardPart
+internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census census, PrimaryRoom room, VoterRules rules) : ShardPart
 {
     private readonly Dictionary<HostedReplica, LocalVoter> _voters = [];
     private readonly HashSet<LocalVoter> _busy = [];
@@ -195,7 +195,7 @@ internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census
     {
         if (!_voters.TryGetValue(hosted, out var voter))
         {
-            var replica = new VoterReplica(shard, hosted, rules, _backlogs);
+            var replica = new VoterReplica(shard, hosted, rules, _backlogs, room);
             voter = new LocalVoter(replica, new Founding(replica, n => Find(hosted, n)?.Replica), census);
             _voters.Add(hosted, voter);
         }

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Simulation.Tests.Shards.Regions;
