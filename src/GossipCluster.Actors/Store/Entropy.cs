@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using GossipCluster.Actors.Links;
 using GossipCluster.Core.Shards.AntiEntropy;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;

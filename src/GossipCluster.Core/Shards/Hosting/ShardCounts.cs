@@ -1,5 +1,3 @@
-using GossipCluster.Core.Shards.Regions;
-
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>The counters and gauges of a shard, for metrics.</summary>
