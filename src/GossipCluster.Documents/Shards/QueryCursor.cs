@@ -24,14 +24,20 @@ public static class QueryCursor
         var bytes = new byte[length];
         if (Base64Url.DecodeFromChars(cursor, bytes, out _, out _) != System.Buffers.OperationStatus.Done) return null;
         var position = bytes[ChecksumBytes..];
-        return Of(query, position) == cursor ? query with { After = position } : null;
+        if (Of(query, position, TimeOrder.ByMoment) == cursor) return query with { After = position };
+
+        // Pages that began with version 0.5 keep its order.
+        if (query.Filter is not { } filter || Of(query, position, TimeOrder.ByText) != cursor) return null;
+        return query with { After = position, Filter = filter.ByText, Plan = filter.Times == TimeOrder.ByText ? query.Plan : null };
     }
 
-    internal static string Of(Query query, byte[] position)
+    internal static string Of(Query query, byte[] position) => Of(query, position, query.Filter?.Times ?? TimeOrder.ByMoment);
+
+    private static string Of(Query query, byte[] position, TimeOrder times)
     {
         var path = query.Plan?.Path;
         var seed = (path?.IsDescending ?? query.IsDescending) ? 1 : 0;
-        if (query.Filter?.Times != TimeOrder.ByText) seed += 2;
+        if (times == TimeOrder.ByMoment) seed += 2;
         if (query.Plan is { IsTotal: true }) seed += 4;
         seed += 8 * (path?.FixedCount ?? 0);
 

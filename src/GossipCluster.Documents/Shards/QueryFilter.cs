@@ -25,9 +25,12 @@ public sealed class QueryFilter
     private readonly byte[] _low;
     private readonly byte[] _high;
 
-    private QueryFilter(string index, byte[] low, byte[] high, TimeOrder times = TimeOrder.ByText)
+    // Null if this filter orders times by their text.
+    private readonly QueryFilter? _byText;
+
+    private QueryFilter(string index, byte[] low, byte[] high, QueryFilter? byText = null)
     {
-        Times = times;
+        _byText = byText;
         Index = index;
         _member = FirstOf(index).Member;
         _low = low;
@@ -40,7 +43,10 @@ public sealed class QueryFilter
     /// <summary>True for the index of keys and for that of one pointer. Only these name all candidates.</summary>
     public bool HasCandidates => _member is null || Index.StartsWith('/');
 
-    internal TimeOrder Times { get; }
+    internal TimeOrder Times => _byText is null ? TimeOrder.ByText : TimeOrder.ByMoment;
+
+    /// <summary>The same selection in the order of a cursor from version 0.5.</summary>
+    internal QueryFilter ByText => _byText ?? this;
 
     /// <summary>Selects the strings or keys that begin with a text.</summary>
     public static QueryFilter OfPrefix(string index, string prefix)
@@ -52,13 +58,19 @@ public sealed class QueryFilter
     /// <summary>Selects a range. With one bound, it has only values of that bound's kind. Null if the kinds of the bounds differ.</summary>
     public static QueryFilter? OfRange(string index, QueryBound? from, QueryBound? to)
     {
-        const TimeOrder Order = TimeOrder.ByMoment;
-        var operand = FirstOf(index) with { Times = Order };
-        var low = from is { } first ? Encode(first.Text, operand, isAfter: !first.IsIncluded) : null;
-        var high = to is { } last ? Encode(last.Text, operand, isAfter: last.IsIncluded) : null;
-        if (index == IndexList.Keys) return new QueryFilter(index, low ?? [], high ?? [byte.MaxValue]);
-        if ((low ?? high) is not [var kind, ..]) return new QueryFilter(index, [IndexValue.Null], [IndexValue.Text + 1], Order);
-        return high is null || high[0] == kind ? new QueryFilter(index, low ?? [kind], high ?? [(byte)(kind + 1)], Order) : null;
+        var operand = FirstOf(index);
+        var byText = In(TimeOrder.ByText, other: null);
+        return In(TimeOrder.ByMoment, byText);
+
+        QueryFilter? In(TimeOrder order, QueryFilter? other)
+        {
+            var isOfKeys = index == IndexList.Keys;
+            var low = from is { } first ? Encode(first.Text, operand with { Times = order }, isAfter: !first.IsIncluded) : null;
+            var high = to is { } last ? Encode(last.Text, operand with { Times = order }, isAfter: last.IsIncluded) : null;
+            if (isOfKeys) return new QueryFilter(index, low ?? [], high ?? [byte.MaxValue]);
+            if ((low ?? high) is not [var kind, ..]) return new QueryFilter(index, [IndexValue.Null], [IndexValue.Text + 1], other);
+            return high is null || high[0] == kind ? new QueryFilter(index, low ?? [kind], high ?? [(byte)(kind + 1)], other) : null;
+        }
     }
 
     /// <summary>Limits a search to this index, and its first member to this range.</summary>
@@ -105,7 +117,7 @@ public sealed class QueryFilter
         var utf8 = Encoding.UTF8.GetBytes(text);
         if (operand.Member is null) return isAfter ? [.. utf8, 0] : utf8;
 
-        var plain = Encoding.UTF8.GetBytes(TimeSpellings.WithPlusSign(text));
+        var plain = operand.Times == TimeOrder.ByMoment ? Encoding.UTF8.GetBytes(TimeSpellings.WithPlusSign(text)) : utf8;
         var value = ScalarIn(utf8, operand) ?? (operand.IgnoresCase ? operand.PrefixOf(text) : IndexValue.OfString(plain, operand.Times));
         return isAfter ? [.. value, 1] : value;
     }

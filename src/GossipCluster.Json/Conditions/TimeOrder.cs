@@ -4,7 +4,7 @@ namespace GossipCluster.Json.Conditions;
 /// <remarks>Each number is the first byte of such a value inside an index. Queries see it as <see cref="IndexValue.Text"/>.</remarks>
 internal enum TimeOrder : byte
 {
-    /// <summary>For prefixes.</summary>
+    /// <summary>For prefixes, and for the cursors of version 0.5.</summary>
     ByText = 7,
 
     /// <summary>For ranges.</summary>

@@ -11,7 +11,7 @@ namespace GossipCluster.Offline.Queries;
 internal sealed class ResultOrder : IComparer<byte[][]>
 {
     // Begins the name in a cursor. Those of release 0.6 have other bytes for their values, and lack it.
-    private const string Form = "2";
+    private const string Form = "2:";
 
     private readonly SortPart[] _parts;
     private readonly Operand[] _operands;
@@ -25,7 +25,7 @@ internal sealed class ResultOrder : IComparer<byte[][]>
         _parts = [.. search.Order.Append(byKey).DistinctBy(part => part.Subject)];
         _operands = [.. Subjects.Select(subject => subject.ToOperand())];
         _defaults = [.. Subjects.Zip(_operands, DefaultOf)];
-        _name = Form + Base64Url.EncodeToString(Encoding.UTF8.GetBytes(string.Join(',', _parts.Select(QuerySyntax.TextOf))));
+        _name = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(Form + string.Join(',', _parts.Select(QuerySyntax.TextOf))));
 
         byte[] DefaultOf(Subject subject, Operand operand) =>
             operand.ValueOf(Scalars.TextOf(search.Defaults.GetValueOrDefault(subject.Pointer)));
