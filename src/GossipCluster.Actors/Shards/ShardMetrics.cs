@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using GossipCluster.Actors.Telemetry;
 using GossipCluster.Core.Shards.Hosting;
-using GossipCluster.Core.Shards.Regions;
 
 namespace GossipCluster.Actors.Shards;
 

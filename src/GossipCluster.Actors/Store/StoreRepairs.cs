@@ -5,7 +5,6 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
-using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Actors.Store;
