@@ -35,7 +35,6 @@ public sealed class InMemoryNode : IDisposable
     /// <param name="clock">Decides when keys expire and leases end. Default: the system's clock.</param>
     public InMemoryNode(TimeProvider? clock = null)
     {
-        Actors.Hosting.NodeModules.Register();
         _clock = clock ?? TimeProvider.System;
         _parts = new MemoryParts(_clock);
         _services = CreateServices();

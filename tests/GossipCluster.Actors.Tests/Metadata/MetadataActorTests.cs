@@ -589,7 +589,7 @@ public sealed class MetadataActorTests : TestKit
 
         var reaction = await events.ExpectMsgAsync<object>();
         Assert.IsType(hasReachedOther ? typeof(Error) : typeof(MetadataProtocol.ClusterMismatch), reaction);
-        Assert.Contains("upgrade all nodes to 0.5 first", reaction.ToString(), StringComparison.Ordinal);
+        Assert.Contains("upgrade all nodes to 0.6 first", reaction.ToString(), StringComparison.Ordinal);
 
         Task<bool> HearOldMemberAsync()
         {
