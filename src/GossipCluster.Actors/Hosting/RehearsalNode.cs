@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using GossipCluster.Actors.Links;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
@@ -27,7 +28,7 @@ internal sealed class RehearsalNode : IOutboxSink, ISyncEffects
         _view = view;
         var options = new ShardOptions();
         _shard = new Shard(new ShardContext(Name, 0, 1, options, _outbox, TimeOfDay, NextRandom), AuditJournal.Silent);
-        _inbox = new ShardInbox(_shard, _outbox);
+        _inbox = new ShardInbox(_shard, _outbox, HeapUse.OfProcess);
         _schedule = new SyncSchedule(options.Repair, shardCount: 1, ShardRules.Default, this, TimeOfDay, NextRandom());
     }
 

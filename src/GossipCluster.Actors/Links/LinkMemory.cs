@@ -1,4 +1,5 @@
 using GossipCluster.Actors.Memory;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Links;
 
@@ -16,6 +17,9 @@ internal sealed class LinkMemory(HeapUse heap)
     // The buffer doubles while it grows. A shard then copies the message into records, and those into items.
     private const int CopiesOfMessage = 6;
 
+    // The largest single value. It is copied as a whole, whereas a larger message is applied piece by piece.
+    private const int ValueBytesMax = 4 << 20;
+
     private long _reported;
 
     /// <summary>Counts the large messages that wait in the mailbox of a shard, or with a sign of -1 those that have left it.</summary>
@@ -26,6 +30,10 @@ internal sealed class LinkMemory(HeapUse heap)
         foreach (var envelope in arrived.MessageRun) bytes += envelope.Body.Length > FirstFragmentBytes ? envelope.Body.Length : 0;
         if (bytes > 0) HeapUse.OfProcess.ReportQueued(sign * bytes);
     }
+
+    /// <summary>True if a shard can read and store a message. Others may have taken the room that it had when it arrived.</summary>
+    public bool HasRoomToRead(int messageBytes) =>
+        messageBytes <= FirstFragmentBytes || HasRoomForCopies(heap.Use, Math.Min(messageBytes, ValueBytesMax));
 
     /// <summary>The queues and the unfinished messages of all links take so many bytes now.</summary>
     public void Report(long bytes)
@@ -49,7 +57,9 @@ internal sealed class LinkMemory(HeapUse heap)
         if (bytes <= FirstFragmentBytes) return true;
 
         var use = heap.Use;
-        return !(use with { UsedBytes = use.UsedBytes + bytes }).IsFull
-            || !(use with { UsedBytes = use.UsedBytes + ((long)CopiesOfMessage * bytes) }).IsCritical;
+        return !(use with { UsedBytes = use.UsedBytes + bytes }).IsFull || HasRoomForCopies(use, bytes);
     }
+
+    private static bool HasRoomForCopies(MemoryUse use, long bytes) =>
+        !(use with { UsedBytes = use.UsedBytes + (CopiesOfMessage * bytes) }).IsCritical;
 }

@@ -24,6 +24,9 @@ namespace GossipCluster.Actors.Shards;
 [SuppressMessage("Design", "CA1001", Justification = "An actor ends in PostStop, which disposes of what it holds.")]
 internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutboxSink
 {
+    // While a shard reads its replicas, it keeps only so much from its peers, because it may need all other memory. Sync brings the rest.
+    private const int StashedBytesMax = 1 << 20;
+
     // The delay of a hedged request is accurate to this interval. A shorter one would cause more wake-ups than the requests do.
     private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(20);
 
@@ -51,6 +54,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
     // When to tell the links again that requests are open. Permanent links need not know.
     private TimeSpan _requestsDueAt = TimeSpan.MaxValue;
     private int _notDurableSeen;
+    private long _stashedBytes;
     private ShardProtocol.ReportTo? _reportTo;
     private IActorRef? _drainer;
     private ReplicaId? _ownIdentity;
@@ -63,7 +67,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         _metrics = new ShardMetrics(index);
         _shard = CreateShard(self, index, count, options, _outbox, clock, _log);
         _outbox.Recorder = new RequestRecorder(profile, _shard.Clock);
-        _inbox = new ShardInbox(_shard, _outbox);
+        _inbox = new ShardInbox(_shard, _outbox, HeapUse.OfProcess);
         _memory = new ShardMemory(_shard, HeapUse.OfProcess, _log);
         Become(Recovering);
     }
@@ -138,7 +142,22 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         Receive<StorageProtocol.Durable>(_ => { });
         Receive<StorageProtocol.NotDurable>(_ => { });
         Receive<StorageProtocol.Progress>(_ => { });
+        Receive<LinkProtocol.Arrived>(StashOrDrop);
         ReceiveAny(_ => Stash.Stash());
+    }
+
+    private void StashOrDrop(LinkProtocol.Arrived arrived)
+    {
+        var bytes = arrived.MessageRun.Sum(envelope => (long)envelope.Body.Length);
+        if (_stashedBytes + bytes <= StashedBytesMax)
+        {
+            _stashedBytes += bytes;
+            Stash.Stash();
+            return;
+        }
+
+        LinkMemory.CountWaiting(arrived, sign: -1);
+        arrived.Frame.Release();
     }
 
     private void Serve()

@@ -1,4 +1,5 @@
 using GossipCluster.Actors.Links;
+using GossipCluster.Actors.Memory;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Audit;
@@ -10,8 +11,10 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Actors.Shards;
 
 /// <summary>Decodes messages from other nodes and passes them to the shard.</summary>
-internal sealed class ShardInbox(Shard shard, Outbox outbox)
+internal sealed class ShardInbox(Shard shard, Outbox outbox, HeapUse heap)
 {
+    private readonly LinkMemory _memory = new(heap);
+
     /// <summary>Passes on all messages for the shard from one frame. Malformed messages are counted and dropped.</summary>
     /// <returns>Their size in bytes.</returns>
     public int Receive(LinkProtocol.Arrived arrived)
@@ -34,20 +37,23 @@ internal sealed class ShardInbox(Shard shard, Outbox outbox)
     {
         var replica = envelope.Replica;
         var body = envelope.Body.Span;
+        var lacksMemory = envelope.IsCut || !_memory.HasRoomToRead(body.Length);
         switch (envelope.Kind)
         {
-            case MessageKind.Replica when envelope.IsCut:
+            case MessageKind.Replica when lacksMemory:
                 shard.LoseChanges(replica);
                 return true;
             case MessageKind.Replica when PeerMessageWire.TryRead(body, out var message, out _):
                 if (message is PeerMessage.Copies copies) outbox.Joins.Begin(from, copies, replica);
                 shard.Receive(from, replica, message, body.Length);
                 return true;
-            case MessageKind.Coordination when envelope.IsCut:
+            case MessageKind.Coordination when lacksMemory:
                 if (CoordinationWire.CallOfValueIn(body) is { } call) shard.LoseAnswer(call);
                 return true;
             case MessageKind.Coordination when CoordinationWire.TryRead(body, out var message, out _):
                 shard.Receive(from, replica, message, clockAhead, TraceOf(from, replica, message));
+                return true;
+            case MessageKind.Audit when lacksMemory:
                 return true;
             case MessageKind.Audit when AuditWire.TryRead(body, out var message, out _):
                 shard.Receive(from, replica, message, body.Length);

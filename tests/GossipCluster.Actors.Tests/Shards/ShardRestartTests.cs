@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Akka.TestKit.Xunit;
+using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Core.Causality;
@@ -52,6 +53,29 @@ public sealed class ShardRestartTests : TestKit
         await FishForMessageAsync(message => message is StorageProtocol.RecoverShard, Patience);
 
         await AwaitConditionAsync(() => Task.FromResult(IsCollected(keys)), Patience, TestContext.Current.CancellationToken);
+    }
+
+    [Fact]
+    public async Task A_shard_that_reads_its_keys_again_does_not_keep_all_that_its_peers_send()
+    {
+        var shard = Sys.ActorOf(ShardActor.CreateProps(Id.Node, 0, 1, new ShardOptions(), storage: TestActor, links: ActorRefs.Nobody));
+        AdoptReplica(shard);
+        shard.Tell(new ShardCommand(_ => throw new InvalidOperationException("A fault of the test.")));
+        await FishForMessageAsync(message => message is StorageProtocol.RecoverShard, Patience);
+
+        var messages = Enumerable.Range(0, 100).Select(_ => SendMessage(shard, bytes: 60_000)).ToList();
+
+        await AwaitConditionAsync(() => Task.FromResult(IsCollected(messages[50])), Patience, TestContext.Current.CancellationToken);
+        Assert.True(messages[0].IsAlive);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference SendMessage(IActorRef shard, int bytes)
+    {
+        var body = new byte[bytes];
+        var envelope = new LinkProtocol.Envelope(MessageKind.Replica, Address, body);
+        shard.Tell(new LinkProtocol.Arrived(NodeName.Of("n2"), [envelope], ClockAhead: TimeSpan.Zero, new PooledBytes()));
+        return new WeakReference(body);
     }
 
     [MethodImpl(MethodImplOptions.NoInlining)]
