@@ -10,13 +10,14 @@ namespace GossipCluster.Offline.Queries;
 /// <summary>The order of a query. The <i>position</i> of a document has one value for each part, and the last part is the key.</summary>
 internal sealed class ResultOrder : IComparer<byte[][]>
 {
-    // Begins the name in a cursor. Those of release 0.6 have other bytes for their values, and lack it.
+    // Begins the name in a cursor. Those of release 0.6 lack it: see OlderCursor.
     private const string Form = "2:";
 
     private readonly SortPart[] _parts;
     private readonly Operand[] _operands;
     private readonly byte[][] _defaults;
     private readonly string _name;
+    private readonly string _olderName;
 
     public ResultOrder(Search search)
     {
@@ -25,7 +26,9 @@ internal sealed class ResultOrder : IComparer<byte[][]>
         _parts = [.. search.Order.Append(byKey).DistinctBy(part => part.Subject)];
         _operands = [.. Subjects.Select(subject => subject.ToOperand())];
         _defaults = [.. Subjects.Zip(_operands, DefaultOf)];
-        _name = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(Form + string.Join(',', _parts.Select(QuerySyntax.TextOf))));
+        var order = string.Join(',', _parts.Select(QuerySyntax.TextOf));
+        _name = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(Form + order));
+        _olderName = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(order));
 
         byte[] DefaultOf(Subject subject, Operand operand) =>
             operand.ValueOf(Scalars.TextOf(search.Defaults.GetValueOrDefault(subject.Pointer)));
@@ -68,8 +71,14 @@ internal sealed class ResultOrder : IComparer<byte[][]>
     public byte[][] PositionOf(string cursor)
     {
         var fields = cursor.Split('.', _parts.Length + 1);
-        if (fields.Length > _parts.Length && fields[0] == _name && Array.TrueForAll(fields, text => Base64Url.IsValid(text)))
-            return Array.ConvertAll(fields[1..], text => Base64Url.DecodeFromChars(text));
+        if (fields.Length > _parts.Length && Array.TrueForAll(fields, text => Base64Url.IsValid(text)))
+        {
+            var values = Array.ConvertAll(fields[1..], text => Base64Url.DecodeFromChars(text));
+            if (fields[0] == _name) return values;
+
+            var upgraded = values.Select(OlderCursor.ValueOf).OfType<byte[]>().ToArray();
+            if (fields[0] == _olderName && upgraded.Length == values.Length) return upgraded;
+        }
 
         const string Sentence = "'after' must be the Next of a page that a device has returned for a query with the same order.";
         throw new GossipClusterException(Failure.Refused, Sentence) { Title = "bad-parameter", Status = HttpStatusCode.BadRequest };

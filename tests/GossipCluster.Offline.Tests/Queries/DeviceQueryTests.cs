@@ -123,6 +123,18 @@ public sealed class DeviceQueryTests : DeviceTest
     }
 
     [Fact]
+    public async Task A_cursor_of_the_previous_release_continues_its_query()
+    {
+        const string AfterSecond = "L3RvdGFsLCRrZXk.BAKAAAABMg.BXJlY2VpcHQvMDAwMQ";
+        Store(["""{"total":-1}""", """{"total":2}""", """{"total":2}""", """{"total":10}"""]);
+        var shop = await StartAsync();
+
+        var page = await shop.Query<Receipt>().OrderBy(one => one.Total).PageAsync(10, AfterSecond, Cancel);
+
+        Assert.Equal(["receipt/0002", "receipt/0003"], page.Results.Select(one => one.Key));
+    }
+
+    [Fact]
     public async Task Foreign_cursors_and_impossible_sums_are_refused()
     {
         Store(["""{"total":1,"count":9e18}""", """{"total":true,"count":9e18}"""]);
