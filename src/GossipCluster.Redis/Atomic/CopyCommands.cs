@@ -3,6 +3,7 @@ using System.Globalization;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Redis.Bitmaps;
+using GossipCluster.Redis.Streams;
 using static GossipCluster.Redis.RedisReply;
 
 namespace GossipCluster.Redis.Atomic;
@@ -116,13 +117,39 @@ internal static class CopyCommands
                 await Push(bucket, to, await bucket.Call("LRANGE", from, RedisText.WordOf(0), RedisText.WordOf(-1)));
                 break;
             case "stream":
-                var append = KeyStep.Of("X.APPEND", to, WordOf(await bucket.Call("X.LAST", from)));
-                await bucket.Call(append);
-                await Add(bucket, append, WordsOf(await bucket.Call("X.GET", from)), wordsInItem: 1);
-                await bucket.Call("X.SETROWS", to, [.. WordsOf(await bucket.Call("X.ROWS", from))]);
+                await WriteStream(bucket, from, to);
                 break;
             case var type:
                 throw new UnreachableException($"No copy of a {type}.");
+        }
+    }
+
+    private static async Sliced WriteStream(DatabaseDraft bucket, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to)
+    {
+        StreamId last = default;
+        StreamRemovals removals = default;
+        var entries = await bucket.Call(StreamCommands.ReadingStep("X.GET", ReadEntries), from);
+        var rows = await bucket.Call(StreamCommands.ReadingStep("X.ROWS", ReadRows), from);
+
+        var append = new KeyStep(StreamCommands.Appending(last), to, Args: []);
+        await bucket.Call(append);
+        await Add(bucket, append, WordsOf(entries), wordsInItem: 1);
+        if (removals != default) await bucket.Call(StreamCommands.GroupStep("X.REMOVALS", SaveRemovals), to);
+        await bucket.Call("X.SETROWS", to, [.. WordsOf(rows)]);
+
+        async Sliced<RedisReply> ReadEntries(KeyDraft key)
+        {
+            last = StreamCommands.LastIdOf(key);
+            removals = StreamRemovals.Of(key.View);
+            return await Collections.Values(key, DataType.List, await key.Members(DataType.List));
+        }
+
+        static Sliced<RedisReply> ReadRows(KeyDraft key) => key.Many(new GroupTable(key).Scan([]).Select(row => Of(row)));
+
+        async Sliced<RedisReply> SaveRemovals(KeyDraft key)
+        {
+            await removals.Save(key);
+            return Ok;
         }
     }
 

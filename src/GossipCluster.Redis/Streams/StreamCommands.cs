@@ -24,10 +24,7 @@ internal static class StreamCommands
         Command("XRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: false)),
         Command("XREVRANGE", -4, Read, (key, args) => Range(key, args, fromEnd: true)),
         Command("X.LAST", 2, Read, (key, _) => Of(LastIdOf(key).Word)),
-        Command("X.GET", 2, Read, async (key, _) => await Collections.Values(key, List, await key.Members(List))),
-        Command("X.APPEND", -3, Write, (key, args) => Append(key, StreamId.Parse(args.Next().Span), args.Rest())),
-        Command("X.ROWS", 2, Read, (key, _) => ReadRows(key)),
-        Command("X.SETROWS", -3, Write, WriteRows),
+        Command("X.SETROWS", -2, Write, WriteRows),
         DeliveryCommands.Acknowledgement,
         .. ClaimCommands.All,
         PendingCommand.Command,
@@ -50,7 +47,10 @@ internal static class StreamCommands
     /// <summary>The entries after an id as the client has written it. A wrong type is reported before a wrong id.</summary>
     public static KeyCommand After(ReadOnlyMemory<byte> id, long countMax) => ReadingStep("XREAD", key => After(key, id, countMax));
 
-    private static StreamId LastIdOf(KeyDraft key) => StreamView.LastIdOf(key.As(List));
+    /// <summary>Sets the last id, and appends its arguments, which are entries as they are stored.</summary>
+    public static KeyCommand Appending(StreamId last) => Command("X.APPEND", -2, Write, (key, args) => Append(key, last, args.Rest()));
+
+    public static StreamId LastIdOf(KeyDraft key) => StreamView.LastIdOf(key.As(List));
 
     private static async Sliced<RedisReply> Add(KeyDraft key, Arguments args)
     {
@@ -186,14 +186,9 @@ internal static class StreamCommands
         return await key.Many(stream.Members.Between((stream.RankAfter(id.Number), stream.Length)).Take(count).Select(stream.ReplyOf));
     }
 
-    /// <summary>For a copy: the removals, and then the rows of all groups.</summary>
-    private static Sliced<RedisReply> ReadRows(KeyDraft key) =>
-        key.Many(new GroupTable(key).Scan([]).Select(row => Of(row)).Prepend(Of(StreamRemovals.Of(key.View).ToString())));
-
+    /// <summary>For a copy. The arguments are rows of groups, as they are stored.</summary>
     private static async Sliced<RedisReply> WriteRows(KeyDraft key, Arguments args)
     {
-        var removals = StreamRemovals.Parse(args.Next().Span);
-        if (removals != default) await removals.Save(key);
         await new GroupTable(key).Apply(args.Rest().Select(row => (row, true)));
         return Ok;
     }

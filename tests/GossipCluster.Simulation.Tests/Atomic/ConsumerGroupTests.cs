@@ -90,7 +90,7 @@ public sealed class ConsumerGroupTests
     {
         var s = StoryOf();
         var imported = new ConsumerGroup("g"u8.ToArray(), new GroupPosition(new StreamId(1, 0), EntriesRead: 1), Consumers: []);
-        Run(s, $"X.SETROWS s none {Encoding.ASCII.GetString(imported.ToRows().Single())}");
+        Run(s, $"X.SETROWS s {Encoding.ASCII.GetString(imported.ToRows().Single())}");
 
         Assert.StartsWith("ERR The consumer group is not valid", Run(s, Read)[0], StringComparison.Ordinal);
         Assert.Equal(["1", ""], Run(s, "XGROUP DESTROY s g; XINFO GROUPS s"));

@@ -62,7 +62,7 @@ internal static class StreamSubcommands
             if (read < -1) throw new RedisCommandException("ERR value for ENTRIESREAD must be positive or -1");
         }
 
-        if (makesStream && await bucket.Call("EXISTS", key) == Of(false)) await bucket.Call("X.APPEND", key, RedisText.WordOf(0));
+        if (makesStream && await bucket.Call("EXISTS", key) == Of(false)) await bucket.Call(StreamCommands.Appending(last: default), key);
         if (hasTooMany)
         {
             // A missing key or group is reported first.
