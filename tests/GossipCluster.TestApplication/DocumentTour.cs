@@ -35,6 +35,11 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
         var expected = new Job("ann", "Zoë", 0.3m, [new(4), new(1, IsDone: true), new(3, IsDone: true), new(5)]);
         Check.Equal(expected, (await _plain.ReadAsync<Job>(bucket, "job/1")).Value);
 
+        // Such an edit asks for the first primary, which each release does in its own way.
+        await _plain.PutAsync(bucket, "job/longer", Job.Of("ann"));
+        await _plain.EditAsync<Job>(bucket, "job/longer", job => job with { Steps = [.. job.Steps, new(4)] });
+        Check.Equal(4, (await _plain.ReadAsync<Job>(bucket, "job/longer")).Value!.Steps.Count);
+
         await _plain.EditOrCreateAsync(bucket, "part/valve", new Part(10), part => part with { Stock = part.Stock - 1 });
         await Check.RefusedAsync("guard-failed", () => _plain.UpdateAsync<Part>(bucket, "part/valve", TakeTen));
         Check.Equal(new Part(9), (await _plain.ReadAsync<Part>(bucket, "part/valve")).Value);

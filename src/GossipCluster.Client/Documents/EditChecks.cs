@@ -33,7 +33,7 @@ internal sealed class EditChecks(EditMode mode)
             steps.CheckLocally();
         }
 
-        // What a default over null does depends on the stored value.
+        // Whether a default replaces a null depends on the stored value, and the first primary has the latest one.
         if (plan.ReplacesNull) steps.WantsFirstPrimary = true;
         if (plan.ReplacesNull && mode == EditMode.LaterWins) steps.CheckLocally();
         if (mode is EditMode.LaterWins or EditMode.IfUnchanged) return;

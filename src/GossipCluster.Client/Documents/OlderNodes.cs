@@ -51,16 +51,25 @@ internal static class OlderNodes
         {
             if (_refusedAt.TryGetValue(client, out var at) && Stopwatch.GetElapsedTime(at.Value) < MemoryMax) return await sendOlder();
 
+            var (isUnderstood, result) = await TrySendAsync(sendCurrent);
+            if (isUnderstood) return result!;
+
+            // If this fails too, the first refusal may have had another cause.
+            result = await sendOlder();
+            _refusedAt.AddOrUpdate(client, new StrongBox<long>(Stopwatch.GetTimestamp()));
+            return result;
+        }
+
+        /// <summary>A released node does not say which steps it knows. It only refuses the others.</summary>
+        private static async Task<(bool IsUnderstood, TResult? Result)> TrySendAsync<TResult>(Func<Task<TResult>> send)
+        {
             try
             {
-                return await sendCurrent();
+                return (true, await send());
             }
             catch (GossipClusterException refused) when (refused.Title is Problem.OlderNodes or "bad-operation" or "bad-pointer")
             {
-                // If this fails too, the first refusal may have had another cause.
-                var result = await sendOlder();
-                _refusedAt.AddOrUpdate(client, new StrongBox<long>(Stopwatch.GetTimestamp()));
-                return result;
+                return (false, default);
             }
         }
     }
