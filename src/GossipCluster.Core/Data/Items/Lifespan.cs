@@ -29,7 +29,8 @@ public readonly record struct Lifespan(long From, long Until)
     }
 
     /// <summary>The end of a time that begins now; <see cref="Never"/> if it is too far away.</summary>
-    internal static long After(long now, TimeSpan time) => now + (time.Ticks / TimeSpan.TicksPerMillisecond) is var end && end <= LatestEnd ? end : Never;
+    internal static long After(long now, TimeSpan time) =>
+        now + (time.Ticks / TimeSpan.TicksPerMillisecond) is var end && end <= LatestEnd ? end : Never;
 
     private static long ReadTime(ReadOnlySpan<byte> bytes) => ((long)BinaryPrimitives.ReadUInt16BigEndian(bytes) << 32) | BinaryPrimitives.ReadUInt32BigEndian(bytes[2..]);
 

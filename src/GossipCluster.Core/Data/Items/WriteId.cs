@@ -56,10 +56,12 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
     public static long MadeAtOf(ReadOnlySpan<byte> id) => (long)(BinaryPrimitives.ReadUInt64BigEndian(id) >> 16);
 
     /// <summary>The form that items contain, as a number.</summary>
-    public static UInt128 NumberOf(ReadOnlySpan<byte> id) => new(BinaryPrimitives.ReadUInt32BigEndian(id), BinaryPrimitives.ReadUInt64BigEndian(id[4..]));
+    public static UInt128 NumberOf(ReadOnlySpan<byte> id) =>
+        new(BinaryPrimitives.ReadUInt32BigEndian(id), BinaryPrimitives.ReadUInt64BigEndian(id[4..]));
 
     /// <summary>The rest of a payload that may begin with 0 and an id.</summary>
-    public static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> payload) => payload.Length > ByteCount && payload[0] == 0 ? payload[(1 + ByteCount)..] : payload;
+    public static ReadOnlySpan<byte> Skip(ReadOnlySpan<byte> payload) =>
+        payload.Length > ByteCount && payload[0] == 0 ? payload[(1 + ByteCount)..] : payload;
 
     /// <summary>Returns the id of the write that made an item, in the form that items contain; empty if the write had none.</summary>
     public static ReadOnlySpan<byte> Of(ReadOnlySpan<byte> path, ReadOnlySpan<byte> payload)

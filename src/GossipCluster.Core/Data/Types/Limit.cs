@@ -33,7 +33,8 @@ public abstract partial record Operation
             new(isSoldOut ? OperationProblem.SoldOut : OperationProblem.LimitReached, $"only {withinReach} within reach", DataType.Limit);
 
         /// <inheritdoc/>
-        public override OperationError? Check(int depth, ref OperationBudget budget) => By is < -StockMax or > StockMax || Initial is < 0 or > StockMax ? Overflow : null;
+        public override OperationError? Check(int depth, ref OperationBudget budget) =>
+            By is < -StockMax or > StockMax || Initial is < 0 or > StockMax ? Overflow : null;
 
         /// <inheritdoc/>
         public override void Write(WireWriter writer)

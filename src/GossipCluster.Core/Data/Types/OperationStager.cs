@@ -145,9 +145,10 @@ public sealed class OperationStager
     public Slicer.Pause Visit(int bytes) => Slicer.Visit(Slicer.LookupBytes + bytes);
 
     /// <summary>Returns an error if this replica cannot coordinate removes.</summary>
-    internal OperationError? RefuseRemoves(DataType type) => _context.MayRemove || _context.Observed is not null ? null : new OperationError(
-        OperationProblem.NeedsState,
-        "Nothing was removed: no primary that has the state of the key can be reached. Try again later.", type);
+    internal OperationError? RefuseRemoves(DataType type) =>
+        _context.MayRemove || _context.Observed is not null ? null : new OperationError(
+            OperationProblem.NeedsState,
+            "Nothing was removed: no primary that has the state of the key can be reached. Try again later.", type);
 
     /// <summary>Makes the key or field exist, even if the update leaves it empty.</summary>
     internal void EnsurePresence()

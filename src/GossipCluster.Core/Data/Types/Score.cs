@@ -55,7 +55,8 @@ public sealed class Score
         : [BitConverter.Int64BitsToDouble(tally.High), BitConverter.Int64BitsToDouble(tally.Low)];
 
     /// <summary>The numbers that take what was reset out of a share.</summary>
-    internal static IEnumerable<double> TermsOfBase(in Share share) => share.Base.High == 0 ? [] : TermsOf(share.Base).Select(term => -term);
+    internal static IEnumerable<double> TermsOfBase(in Share share) =>
+        share.Base.High == 0 ? [] : TermsOf(share.Base).Select(term => -term);
 
     /// <summary>True if the total was infinite when it was reset. No later increment has changed it, so nothing is left.</summary>
     internal static bool IsSpent(in Share share) => !double.IsFinite(BitConverter.Int64BitsToDouble(share.Base.High));
