@@ -88,7 +88,7 @@ public sealed class LargeKeySpec : LimitedMemorySpec
         var client = cluster[0].Client;
         const string type = """{"props":{"datatype":"document","atomic":true,"indexes":["$key"]}}""";
         await client.JsonAsync(HttpMethod.Put, "/types/scans", type, Cancel);
-        await WritePagesAsync(cluster[0], $"{bucket}/datatypes/large", count: 116);
+        await FillAsync(cluster[0], $"{bucket}/datatypes/large");
 
         var keys = await client.JsonAsync(HttpMethod.Post, $"{bucket}/query", """{"order":"$key","values":false}""", Cancel);
         var refused = await Assert.ThrowsAsync<GossipClusterException>(
@@ -103,6 +103,30 @@ public sealed class LargeKeySpec : LimitedMemorySpec
     {
         await node.Client.JsonAsync(HttpMethod.Post, path, """{"put":{}}""", Cancel);
         for (var page = 0; page < count; page++) await EditAsync(node, path, Invariant($"page{page}"), Page);
+    }
+
+    /// <summary>Goes up to the threshold for writes. There, a node may refuse one until a collection has found its garbage.</summary>
+    private static async Task FillAsync(ClusterNode node, string path)
+    {
+        await WritePagesAsync(node, path, count: 80);
+        for (var page = 80; page < 112; page++)
+        {
+            var member = Invariant($"page{page}");
+            await Eventually.TrueAsync(_ => RefusalOfAsync(EditAsync(node, path, member, Page)), Patience, Cancel);
+        }
+    }
+
+    private static async Task<string?> RefusalOfAsync(Task write)
+    {
+        try
+        {
+            await write;
+            return null;
+        }
+        catch (GossipClusterException refused) when (refused.Message.Contains("enough memory", StringComparison.Ordinal))
+        {
+            return refused.Message;
+        }
     }
 
     private static async Task<int> AuditedDifferencesAsync(ClusterNode node)
