@@ -19,7 +19,7 @@ internal sealed class BrokenSubscriptionRules(SubscriptionMutant mutant, Documen
 
     public override IAsyncEnumerable<WatchEvent> EventsOf(Func<IAsyncEnumerable<WatchEvent>> watch) =>
         mutant == SubscriptionMutant.ScanBeforeWatch
-            ? watch().TakeWhile(IsOfSnapshot).Concat(watch().SkipWhile(IsOfSnapshot))
+            ? watch().TakeWhile(IsOfSnapshot).Concat(ChangesAfterSnapshot(watch()))
             : base.EventsOf(watch);
 
     public override Tag RecordDuringCall(Tag recorded, Tag read) => mutant switch
@@ -35,6 +35,19 @@ internal sealed class BrokenSubscriptionRules(SubscriptionMutant mutant, Documen
 
         var present = await documents.ReadAsync(handled.Notice.Id.Bucket, handled.Notice.Id.Key);
         return present.Exists ? Tag.Of(present.Value) : Tag.Absent;
+    }
+
+    /// <summary>A feed may report a change again that its snapshot has already. That would hide the gap between the two watches.</summary>
+    private static async IAsyncEnumerable<WatchEvent> ChangesAfterSnapshot(IAsyncEnumerable<WatchEvent> events)
+    {
+        HashSet<(string Key, string Value)> shown = [];
+        var isInSnapshot = true;
+        await foreach (var received in events)
+        {
+            isInSnapshot &= IsOfSnapshot(received);
+            var isRepeated = received is WatchEvent.Changed changed && !shown.Add((changed.Key, changed.Value.GetRawText()));
+            if (!isInSnapshot && !isRepeated) yield return received;
+        }
     }
 
     private static bool IsOfSnapshot(WatchEvent received) => received is not WatchEvent.Position;
