@@ -28,6 +28,12 @@ public sealed partial class GossipClusterClient
         }
     }
 
+    internal async Task<bool> HasIndexAsync(string bucketType, string index, CancellationToken cancel)
+    {
+        var (present, _) = await IndexesAsync($"/types/{Uri.EscapeDataString(bucketType)}/props", cancel);
+        return present.Contains(index, StringComparer.Ordinal);
+    }
+
     /// <summary>Reads the list again after each change, because another client may have replaced it at the same moment.</summary>
     private async Task AddMissingIndexesAsync(string path, IReadOnlyCollection<string> indexes, CancellationToken cancel)
     {

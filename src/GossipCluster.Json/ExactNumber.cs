@@ -84,6 +84,10 @@ internal readonly record struct ExactNumber(BigInteger Units, int Places)
 
     public bool IsLessThan(ExactNumber other) => UnitsAt(other.Places) < other.UnitsAt(Places);
 
+    /// <summary>True if an increment has taken it beyond a limit, in the direction of its <paramref name="amount"/>.</summary>
+    public bool Passes(decimal? limit, decimal amount) =>
+        limit is { } last && amount != 0 && (amount < 0 ? IsLessThan(Of(last)) : Of(last).IsLessThan(this));
+
     public override string ToString()
     {
         var sign = Units.Sign < 0 ? "-" : string.Empty;

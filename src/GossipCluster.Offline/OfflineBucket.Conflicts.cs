@@ -1,8 +1,11 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Client.Differences;
+using GossipCluster.Json;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
+using GossipCluster.Offline.Sync;
 using GossipCluster.Offline.Writes;
 
 namespace GossipCluster.Offline;
@@ -10,7 +13,7 @@ namespace GossipCluster.Offline;
 /// <content>Refused changes as objects.</content>
 public sealed partial class OfflineBucket
 {
-    /// <summary>Sets the handler for conflicts of the changes that are made with a class. Call it before the first write.</summary>
+    /// <summary>Sets the handler for conflicts of a class and its listed subclasses. Call it before the first write.</summary>
     /// <remarks>
     /// From now on, those changes are refused if somebody else has changed a value that they assign. The handler runs on a thread of
     /// the sync, also for changes that were refused before this call, and again if the document changes once more.
@@ -20,7 +23,9 @@ public sealed partial class OfflineBucket
         where T : class
     {
         ArgumentNullException.ThrowIfNull(resolve);
-        _resolver.SetHandler(TypedWrite.ClassOf<T>(), conflict => StepsFor(conflict, resolve));
+        string[] served = [.. ClassesOf<T>().Select(TypedWrite.NameOf)];
+        var prefix = KeyPrefixAttribute.Of(typeof(T)) ?? string.Empty;
+        _resolver.SetHandler(new ConflictHandler(typeof(T), served, prefix, conflict => Resolve(conflict, resolve)));
         if (Status.FailedCount > 0) Loop.NoteChange();
     }
 
@@ -47,21 +52,36 @@ public sealed partial class OfflineBucket
         return (start, StartDocuments.Replay(before, failed.StepsOn(key))?.ToJsonString(), TextOf(key));
     }
 
+    /// <summary>A subclass that is not listed would be read as its base, and the result of the handler would lack its changes.</summary>
+    private IEnumerable<Type> ClassesOf<T>() =>
+        (_json.ContractOf(typeof(T)).PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? []).Append(typeof(T));
+
     /// <summary>The edit that turns the present document into the result of a handler; null if there is no result.</summary>
-    private List<Step>? StepsFor<T>(DocumentConflict conflict, Func<Conflict<T>, T?> resolve)
+    private Resolution? Resolve<T>(DocumentConflict conflict, Func<Conflict<T>, T?> resolve)
         where T : class
     {
         T? result = null;
+        List<LeftPart> left = [];
         var write = TypedWrite.Edit<T>(Name, conflict.Key, initial: null, Edit, EditMode.Merge, _json, guardsValues: true);
         var steps = TypedChanges.StepsOf([write], _ => conflict.Present);
-        return result is null ? null : steps;
+        return result is null ? null : new Resolution(steps, left);
 
         T Edit(T present)
         {
-            var merged = Read(conflict.Merge(EditsBetween));
-            result = resolve(new Conflict<T>(conflict.Key, Read(conflict.Start), Read(conflict.Mine), present, merged));
+            (var merged, left) = conflict.Merge(EditsBetween, IsKnown);
+            var mine = Read(conflict.Mine);
+            result = resolve(new Conflict<T>(conflict.Key, Read(conflict.Start), mine, present, Read(merged)));
+
+            // With these two, the application itself has said what becomes of all steps.
+            var dropsAll = ReferenceEquals(result, present);
+            if (dropsAll || ReferenceEquals(result, mine)) left.RemoveAll(one => dropsAll || IsKnown(one.Part.Pointer));
             return result ?? present;
         }
+
+        bool IsKnown(string pointer) => JsonPointer.TokensOf(pointer) is not [var first, ..] || ClassesOf<T>()
+            .Select(type => ClassShape.Of(_json, _json.ContractOf(type)))
+            .Any(shape => !shape.IsClass || shape.Contract.Properties.Any(one => one.IsExtensionData)
+                || shape.Reads(JsonPointer.Unescape(first)) || first == shape.Discriminator);
 
         Step[] EditsBetween(JsonObject before, JsonObject after) =>
             TypedWrite.Edit<T>(Name, conflict.Key, initial: null, _ => Read(after), EditMode.Merge, _json).FitTo(before);

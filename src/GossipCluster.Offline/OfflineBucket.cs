@@ -91,6 +91,7 @@ public sealed partial class OfflineBucket
     }
 
     /// <summary>Replaces a failed change with a new one that has the same steps. An uncertain change may then count twice.</summary>
+    /// <remarks>A parked change that does not fit goes to the handler of conflicts.</remarks>
     /// <returns>False if it was dismissed or repeated before.</returns>
     /// <exception cref="GossipClusterException">
     /// The steps do not fit the local documents, or build on a refused change that was not repeated. The failed change stays.
@@ -98,7 +99,16 @@ public sealed partial class OfflineBucket
     public Task<bool> RepeatAsync(FailedChange change, CancellationToken cancel = default)
     {
         var id = IdOf(change);
-        return WriteAsync((rules, now) => rules.Repeat(id, now), cancel);
+        return Task.Run(Repeat, cancel);
+
+        bool Repeat()
+        {
+            if (_resolver.ResolveParked(id) is not { } resolved) return Write((rules, now) => rules.Repeat(id, now));
+
+            Loop.NoteChange();
+            Report(resolved);
+            return true;
+        }
     }
 
     /// <summary>Lets the sync go on after a <see cref="OfflineStatus.Reset"/>. It then saves and replaces the local documents.</summary>

@@ -30,6 +30,10 @@ public sealed class OfflineOptions
     /// <summary>Your own options of the serializer, in place of <see cref="JsonContext"/>.</summary>
     public JsonSerializerOptions? JsonOptions { get; init; }
 
+    /// <summary>If true, edits treat each assigned record or struct below the root as <see cref="WholeAttribute"/>.</summary>
+    /// <value>Default: false, so that changes of different members merge.</value>
+    public bool KeepsRecordsWhole { get; init; }
+
     /// <summary>If false, the copy uses the network only when the application asks for a sync.</summary>
     /// <value>Default: true.</value>
     public bool SyncsInBackground { get; init; } = true;
@@ -59,7 +63,9 @@ public sealed class OfflineOptions
 
     internal DeviceRules CreateRules() => new() { KeepChangesFor = KeepChangesFor, KeptBytesMax = KeptBytesMax };
 
-    internal DocumentJson CreateJson() => (JsonContext, JsonOptions) switch
+    internal DocumentJson CreateJson() => KeepsRecordsWhole ? ChosenJson().WithWholeRecords : ChosenJson();
+
+    private DocumentJson ChosenJson() => (JsonContext, JsonOptions) switch
     {
         (null, null) when JsonSerializer.IsReflectionEnabledByDefault => DocumentJson.Default,
         (null, null) => throw Invalid($"Reflection is disabled for JSON. Set {nameof(JsonContext)} to a context that has your classes."),

@@ -51,7 +51,7 @@ public sealed class OfflineTransaction
     /// <summary>Edits an immutable object. The callback returns the new one.</summary>
     /// <inheritdoc cref="Edit{T}(string, Action{T}, EditMode)"/>
     public OfflineTransaction Edit<T>(string key, Func<T, T> edit, EditMode mode = EditMode.Merge)
-        where T : class => Add(TypedWrite.Edit(_bucket.Name, key, initial: null, edit, mode, _json, _bucket.HandlesConflictsOf<T>()));
+        where T : class => AddEdit(key, initial: null, edit, mode);
 
     /// <summary>Edits a document that starts as <paramref name="initial"/> if it is missing.</summary>
     /// <inheritdoc cref="Edit{T}(string, Action{T}, EditMode)"/>
@@ -63,7 +63,7 @@ public sealed class OfflineTransaction
         where T : class
     {
         ArgumentNullException.ThrowIfNull(initial);
-        return Add(TypedWrite.Edit(_bucket.Name, key, initial, edit, mode, _json, _bucket.HandlesConflictsOf<T>()));
+        return AddEdit(key, initial, edit, mode);
     }
 
     /// <summary>Lets the preceding <c>OrCreate</c> write start from its initial value again if the document has been deleted.</summary>
@@ -116,6 +116,14 @@ public sealed class OfflineTransaction
         {
             return false;
         }
+    }
+
+    private OfflineTransaction AddEdit<T>(string key, T? initial, Func<T, T> edit, EditMode mode)
+        where T : class
+    {
+        return Add(TypedWrite.Edit(_bucket.Name, key, initial, edit, mode, _json, _bucket.HandlesConflictsOf<T>(), HasOtherKeys));
+
+        bool HasOtherKeys() => _writes.Exists(write => write.Key != key);
     }
 
     private OfflineTransaction Add(Step step) => Add(TypedWrite.Of(step));

@@ -5,7 +5,7 @@ namespace GossipCluster.Offline.Tests;
 /// <summary>Two laptops that have downloaded the document <c>job</c>.</summary>
 public abstract class JobTest : DeviceTest
 {
-    protected OfflineBucket Ann { get; private set; } = null!;
+    protected OfflineBucket Ann { get; set; } = null!;
 
     protected OfflineBucket Bob { get; set; } = null!;
 

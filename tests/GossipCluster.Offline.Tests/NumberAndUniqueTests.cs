@@ -85,4 +85,25 @@ public sealed class NumberAndUniqueTests : DeviceTest
         shop.Transaction().Create(key, bill).AssignNumber<Bill>(key, one => one.Number, "bills").CommitAsync(Cancel);
 
     private sealed record Bill(string Voucher, int Number = 0);
+
+    [Fact]
+    public async Task Callbacks_that_know_their_numbers_leave_no_gaps_beside_those_that_do_not()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 12)
+            .Select(place => Cluster.RunTransactionAsync("shop", run => IssueAsync(run, place), cancel: Cancel)));
+
+        var invoices = (await StartSyncedAsync()).All<Issued>("invoice").ToList();
+        Assert.Equal(Enumerable.Range(1, 12), invoices.Select(invoice => (int)invoice.Number).Order());
+        Assert.All(invoices, invoice => Assert.True(invoice.Mailed is null || invoice.Mailed == invoice.Number));
+
+        static async Task IssueAsync(ObjectTransaction run, int place)
+        {
+            var key = FormattableString.Invariant($"invoice{place}");
+            long? number = place % 2 == 0 ? await run.NextNumberAsync("counter") : null;
+            run.Create(key, new Issued(number ?? 0, number));
+            if (number is null) run.AssignNumber<Issued>(key, invoice => invoice.Number, "counter");
+        }
+    }
+
+    private sealed record Issued(long Number, long? Mailed);
 }

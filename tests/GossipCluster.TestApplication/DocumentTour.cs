@@ -15,6 +15,7 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
         await _plain.AddIndexAsync(DocumentIndex.On<Job>(job => job.Assignee, job => job.Hours));
         await _atomic.AddIndexAsync(DocumentIndex.On<Bill>(bill => bill.Reference).Unique());
 
+        await _atomic.AddIndexAsync(DocumentIndex.On<Room>(room => room.Floor, room => room.Door).Unique());
         await Check.PartAsync("edits", EditsAsync);
         await Check.PartAsync("queries", QueriesAsync);
         await Check.PartAsync("transactions", TransactionsAsync);
@@ -43,6 +44,15 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
         await _plain.EditOrCreateAsync(bucket, "part/valve", new Part(10), part => part with { Stock = part.Stock - 1 });
         await Check.RefusedAsync("guard-failed", () => _plain.UpdateAsync<Part>(bucket, "part/valve", TakeTen));
         Check.Equal(new Part(9), (await _plain.ReadAsync<Part>(bucket, "part/valve")).Value);
+
+        await _plain.IncrementAsync<Part>(bucket, "part/valve", part => part.Stock, -2);
+        Check.Equal(new Part(7), (await _plain.ReadAsync<Part>(bucket, "part/valve")).Value);
+
+        // A newer client adds the computed member, a limit and a receipt, of which an older node takes only the first.
+        await _atomic.PutAsync(bucket, "room/1", new Room(1, 7));
+        var once = new WriteOptions { IdempotencyKey = Guid.CreateVersion7() };
+        await _atomic.IncrementAsync<Room>(bucket, "room/1", room => room.Floor, options: once);
+        Check.Equal(207, (await _atomic.ReadAsync(bucket, "room/1")).Value.GetProperty("label").GetInt32());
 
         Check.True(await _plain.DeleteAsync(bucket, "part/valve"));
         await Check.RefusedAsync("not-found", () => _plain.IncrementAsync<Part>(bucket, "part/valve", part => part.Stock));
@@ -126,5 +136,11 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
         }
 
         throw new InvalidOperationException($"The feed has ended before the event {kind} of '{key}'.");
+    }
+
+    [KeyPrefix("room/")]
+    private sealed record Room(int Floor, int Door)
+    {
+        public int Label => (100 * Floor) + Door;
     }
 }

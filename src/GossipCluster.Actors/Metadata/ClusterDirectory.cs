@@ -7,6 +7,7 @@ using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Cluster.Placement;
+using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Actors.Metadata;
 
@@ -111,8 +112,13 @@ public sealed class ClusterDirectory : ISchema
     public ValueTask<SchemaReply> PutTypeAsync(BucketType type, CancellationToken cancel) => ChangeTypeAsync(new TypeChange(type), cancel);
 
     /// <inheritdoc/>
-    public ValueTask<SchemaReply> ChangeTypeAsync(TypeChange change, CancellationToken cancel) =>
-        ChangeSchemaAsync(new MetadataProtocol.PutType(change), cancel);
+    public ValueTask<SchemaReply> ChangeTypeAsync(TypeChange change, CancellationToken cancel)
+    {
+        var added = change.AddedIndexes.AddRange(change.SetsIndexes ? change.Type.Properties.Indexes.Names : []);
+        return added.Any(IndexList.HasDefaults) && View.HasMemberWithout(Capability.TypedEdits)
+            ? ValueTask.FromResult(new SchemaReply("A unique index with defaults needs this version on all nodes.", Nodes: 0))
+            : ChangeSchemaAsync(new MetadataProtocol.PutType(change), cancel);
+    }
 
     /// <inheritdoc/>
     public ValueTask<SchemaReply> PutBucketAsync(string type, string bucket, BucketProperties? properties, CancellationToken cancel) =>

@@ -23,7 +23,7 @@ public sealed partial class DocumentChange<T>
     public DocumentChange<T> Set<TValue>(Expression<Func<T, TValue>> member, TValue value)
     {
         var target = DocumentMember.Of(member, _json);
-        return Add(new ChangeStep(EditKind.Set, target, target.Write(value)));
+        return Add(new ChangeStep(EditKind.Set, target, target.Write(value)) { Given = value });
     }
 
     /// <summary>Removes a member, an element, or an entry of a dictionary. It is no error if it is missing.</summary>

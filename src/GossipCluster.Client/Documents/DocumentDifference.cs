@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using GossipCluster.Client.Differences;
 using GossipCluster.Json.Edits;
 
@@ -12,11 +13,18 @@ namespace GossipCluster.Client;
 /// </remarks>
 internal sealed class DocumentDifference(JsonElement stored, Snapshot before, Snapshot after)
 {
+    private readonly MovedObjects _moved = new(stored, before, after);
+
     /// <summary>If false, the steps can still store defaults, or repair computed members.</summary>
     public bool IsChanged => stored.IsMissing() || !before.IsSame(after);
 
     /// <summary>Like <see cref="IsChanged"/>, but without computed members, which can change by themselves, as an age does.</summary>
     public bool ChangesState => stored.IsMissing() || !before.HasSameState(after);
+
+    private Place Root => new(string.Empty, stored);
+
+    /// <summary>False for plain JSON, which reads as it is stored.</summary>
+    private bool HasClass => after.Declared is not null && after.Instance is not JsonNode;
 
     /// <summary>Like <see cref="ForTransaction"/>, and stores all missing members.</summary>
     public DocumentSteps ForMigration(StepForm form) => Plan(EditRoute.Migration, form).ToSteps();
@@ -25,15 +33,21 @@ internal sealed class DocumentDifference(JsonElement stored, Snapshot before, Sn
     public DocumentSteps ForTransaction(StepForm form) => Plan(EditRoute.Transaction, form).ToSteps();
 
     /// <summary>Steps with guards by value, because the text on a device need not be that of a node.</summary>
-    public DocumentSteps ForDevice(EditMode mode, StepForm form)
-    {
-        var plan = Plan(EditRoute.Device, form);
-        var steps = plan.ToSteps();
-        if (steps.IsEmpty || mode == EditMode.LaterWins) return steps;
+    public DocumentSteps ForDevice(EditMode mode, StepForm form) => ForDevice(Plan(EditRoute.Device, form), mode);
 
-        var checks = Check.Outermost(plan.Checks.Where(check => check.IsForDevices));
-        if (mode == EditMode.IfUnchanged || checks.Count > Check.CountMax) checks = [new(plan.Root, CheckKind.Value, IsForDevices: true)];
-        foreach (var (place, kind, _) in checks)
+    /// <inheritdoc cref="ForDevice(EditMode, StepForm)"/>
+    public static DocumentSteps ForDevice(EditPlan plan, EditMode mode)
+    {
+        var steps = plan.ToSteps();
+        if (steps.IsEmpty) return steps;
+
+        var checks = mode == EditMode.LaterWins ? [] : Check.Outermost(plan.Checks.Where(check => check.IsForDevices));
+        if (mode == EditMode.IfUnchanged || plan.IsRewrite || checks.Count > Check.CountMax)
+            checks = [new(plan.Root, CheckKind.Value, IsForDevices: true)];
+
+        // If somebody has renamed a member meanwhile, its old name must not come back.
+        var foreign = plan.ForeignNames.Take(Check.CountMax).Select(place => new Check(place, CheckKind.Present, IsForDevices: true));
+        foreach (var (place, kind, _) in checks.Concat(foreign))
         {
             if (kind == CheckKind.Present) steps.ExpectPresent(place.Pointer);
             else if (place.Stored.IsMissing()) steps.ExpectMissing(place.Pointer);
@@ -43,11 +57,56 @@ internal sealed class DocumentDifference(JsonElement stored, Snapshot before, Sn
         return steps;
     }
 
+    /// <summary>Steps after which the document reads as the object (docs/design.md#0110).</summary>
     /// <exception cref="InvalidOperationException">The change cannot be written safely. The message names the cure.</exception>
     public EditPlan Plan(EditRoute route, StepForm form, bool maintains = true)
     {
-        var plan = new EditPlan(new Place(string.Empty, stored));
+        var plan = Compare(route, form, maintains);
+        if (!_moved.MayExist || !HasClass) return plan;
+        if (plan.ForeignNames.Count > 0 && route is EditRoute.Transaction or EditRoute.Migration) return Rewrite(route);
+
+        // A device drops the defaults if its server takes only basic steps.
+        var isRight = IsRight(plan, route);
+        if (isRight && route != EditRoute.Device) return plan;
+
+        var bare = Compare(route, form, maintains: false);
+        if (IsRight(bare, route)) return isRight ? plan : bare;
+
+        return route == EditRoute.Refresh ? new EditPlan(Root, new StoredValues(_moved)) : Rewrite(route);
+    }
+
+    /// <summary>Stores the document as its class writes it, but with its unknown members. It converts values only if it must.</summary>
+    /// <exception cref="InvalidOperationException">Even then, the document would read as another object.</exception>
+    public EditPlan Rewrite(EditRoute route)
+    {
+        var renamed = RewriteWith(new StoredValues(_moved) { Renames = true, Completes = route == EditRoute.Migration });
+        if (IsRight(renamed, route)) return renamed;
+
+        var converted = RewriteWith(new StoredValues(_moved) { Renames = true, Completes = true, Converts = true });
+        if (DifferenceAfter(converted, route) is not { } pointer) return converted;
+
+        var name = after.Declared!.Contract.Type.Name;
+        var effect = pointer.Length == 0 ? "could not read the document" : $"would read another value at '{pointer}'";
+        throw new InvalidOperationException(
+            $"After this change, {name} {effect}. Nothing was written. Let the class read what it writes, or use PutAsync.");
+    }
+
+    private EditPlan Compare(EditRoute route, StepForm form, bool maintains)
+    {
+        var plan = new EditPlan(Root, new StoredValues(_moved));
         new Comparison(plan, route, form) { Maintains = maintains }.CompareDocuments(before, after);
         return plan;
     }
+
+    private EditPlan RewriteWith(StoredValues values)
+    {
+        var plan = new EditPlan(Root, values) { IsRewrite = true };
+        plan.SetMembers(Root, (JsonObject)values.KeepIn(Root, before, after)!, onlyChanged: true);
+        return plan;
+    }
+
+    private bool IsRight(EditPlan plan, EditRoute route) => (plan.Now.Steps == 0 && !IsChanged) || DifferenceAfter(plan, route) is null;
+
+    private string? DifferenceAfter(EditPlan plan, EditRoute route) =>
+        new ReadBack(stored, after) { ReadsUnsorted = route == EditRoute.Device }.FindDifference(plan.ToSteps());
 }

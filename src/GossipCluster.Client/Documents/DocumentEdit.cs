@@ -63,6 +63,10 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
                 if (_runs - _conflicts >= RunsMax)
                     throw failed.Saying($"{failed.Sentence} The edit has run {_runs} times. If the member is a count, mark it with [Sum].");
             }
+            catch (GossipClusterException failed) when (failed.Title == Problem.Unavailable && _checks.IsRewrite)
+            {
+                throw failed.Saying($"{failed.Sentence} {typeof(T).Name} converts this document, and storing that once needs a majority.");
+            }
             catch (GossipClusterException failed) when (
                 failed.Title == Problem.Unavailable && !HasOwnCondition && _checks.DecidingPointer is { } pointer)
             {
@@ -116,6 +120,10 @@ internal sealed class DocumentEdit<T>(IGossipCluster client, DataKey key, Docume
     {
         // If the application repeats its edit, the defaults are stored already. The same key would then stand for another write.
         var plan = difference.Plan(EditRoute.Direct, form, maintains: options.Write.IdempotencyKey is null || !difference.IsChanged);
+
+        // A unique index must see the new value. Only an atomic bucket has one, and there no concurrent write brings the old name back.
+        if (plan.ForeignNames.Count > 0 && await AtomicTypes.HasAsync(client, key, cancel)) plan = difference.Rewrite(EditRoute.Direct);
+
         var steps = plan.ToSteps();
         if (steps.IsEmpty && !HasOwnCondition)
         {

@@ -16,6 +16,7 @@ internal sealed class DocumentJson
     private static readonly ConditionalWeakTable<JsonSerializerContext, DocumentJson> OfContexts = [];
 
     private readonly ConcurrentDictionary<Type, StoredClass> _classes = new();
+    private readonly JsonSerializerOptions _given;
     private readonly StoredObjects _stored;
     private readonly JsonSerializerOptions _reading;
     private readonly JsonSerializerOptions? _withReferences;
@@ -23,15 +24,19 @@ internal sealed class DocumentJson
     private DocumentJson(JsonSerializerOptions given)
     {
         if (JsonSerializer.IsReflectionEnabledByDefault) given.MakeReadOnly(populateMissingResolver: true);
+        _given = given;
         _stored = new StoredObjects(this);
         Options = new JsonSerializerOptions(given) { IncludeFields = true };
         _reading = new JsonSerializerOptions(Options) { TypeInfoResolver = new ReadingContracts(this) };
         _reading.Converters.Add(new CollectionReader(Options));
+        _reading.Converters.Add(new TimeReader<DateTime>(JsonMetadataServices.DateTimeConverter, moment => moment));
+        _reading.Converters.Add(new TimeReader<DateTimeOffset>(JsonMetadataServices.DateTimeOffsetConverter, moment => new(moment)));
         _reading.MakeReadOnly();
         if (given.TypeInfoResolver is null) return;
 
         var resolver = given.IncludeFields ? given.TypeInfoResolver : given.TypeInfoResolver.WithAddedModifier(LeaveOutFields);
-        Options.TypeInfoResolver = new Hierarchies(resolver.WithAddedModifier(WrittenObjects.RefuseUnsetArrays));
+        resolver = resolver.WithAddedModifier(WrittenObjects.RefuseUnsetArrays).WithAddedModifier(TimeSums.StoreAsSeconds);
+        Options.TypeInfoResolver = new Hierarchies(resolver);
         if (given.ReferenceHandler is { } handler && handler != ReferenceHandler.IgnoreCycles)
         {
             _withReferences = new JsonSerializerOptions(Options);
@@ -46,6 +51,11 @@ internal sealed class DocumentJson
 
     /// <summary>They describe and write objects. Reading has its own contracts, so use <see cref="Read(JsonNode?, Type)"/>.</summary>
     public JsonSerializerOptions Options { get; }
+
+    /// <summary>True if an edit replaces each record or struct that its callback has assigned.</summary>
+    public bool KeepsRecordsWhole { get; private init; }
+
+    public DocumentJson WithWholeRecords => field ??= KeepsRecordsWhole ? this : new DocumentJson(_given) { KeepsRecordsWhole = true };
 
     public bool PreservesReferences => _withReferences is not null;
 
@@ -77,9 +87,10 @@ internal sealed class DocumentJson
             $"Reflection is disabled for JSON. Call {nameof(DocumentType.With)} with a JsonSerializerContext that has {type.Name}.")
         : Options.GetTypeInfo(type);
 
-    public JsonTypeInfo ContractFor<T>(T document)
+    public JsonTypeInfo ContractFor<T>(T document) => ContractFor(document, ContractOf(typeof(T)));
+
+    public JsonTypeInfo ContractFor(object? document, JsonTypeInfo declared)
     {
-        var declared = ContractOf(typeof(T));
         var isPlain = declared is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null };
         return document is not null && isPlain ? ContractOf(document.GetType()) : declared;
     }
@@ -163,6 +174,9 @@ internal sealed class DocumentJson
         {
             var cure = ClassSamples.OrNull(() => _stored.Explain(JsonObject.Create(document), contract));
             if (cure is null && wrong is InvalidOperationException) throw;
+
+            // Concurrent increments can take a number out of the range of its type together.
+            if (wrong.InnerException is FormatException) cure ??= "Correct that value with EditAsync<JsonObject> or a PATCH.";
 
             var message = $"The document {place} is not the JSON of a {typeof(T).Name}: {wrong.Message} {cure}".TrimEnd();
             throw new JsonException(message, (wrong as JsonException)?.Path, lineNumber: null, bytePositionInLine: null, wrong);

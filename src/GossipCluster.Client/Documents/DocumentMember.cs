@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Linq.Expressions;
 using System.Reflection;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Json;
@@ -33,6 +32,15 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, Doc
 
     public bool IsInteger =>
         Type.GetTypeCode(Nullable.GetUnderlyingType(Contract.Type) ?? Contract.Type) is >= TypeCode.SByte and <= TypeCode.UInt64;
+
+    /// <summary>The objects and collections around it, the nearest first.</summary>
+    public IEnumerable<DocumentMember> Owners
+    {
+        get
+        {
+            for (var owner = Parent; owner is not null; owner = owner.Parent) yield return owner;
+        }
+    }
 
     /// <exception cref="ArgumentException">The expression names nothing that is stored.</exception>
     public static DocumentMember Of(LambdaExpression member, DocumentJson json)
@@ -107,25 +115,18 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, Doc
         // The type differs after a cast to a derived class, and inside a nullable struct.
         var owner = Json.ClassOf(type.IsAssignableFrom(Contract.Type) ? Contract.Type : type);
         var member = Array.Find(owner.Members, one => (one.Property.AttributeProvider as MemberInfo)?.Name == name);
-        return member is null ? null : Child(member.Name, member.Contract) with { Stored = member };
+        return member is null ? null : Child(member);
     }
 
     public DocumentMember? Entry(Expression key)
     {
-        if (Contract.Kind != JsonTypeInfoKind.Dictionary || ValueOf(key) is not { } value || NameOfKey(value) is not { } name) return null;
+        if (Contract.Kind != JsonTypeInfoKind.Dictionary || ValueOf(key) is not { } value) return null;
+        if (DictionaryKeys.NameOf(value, Contract) is not { } name) return null;
         return Child(name, Contract.Options.GetTypeInfo(Contract.ElementType!));
     }
 
+    public DocumentMember Child(StoredMember member) => Child(member.Name, member.Contract) with { Stored = member };
+
     public DocumentMember Child(string name, JsonTypeInfo contract) =>
         new(PointerTo(Pointer, name), contract, Json) { Parent = this, Name = name };
-
-    private string? NameOfKey(object key)
-    {
-        var options = Contract.Options;
-        if (DocumentJson.NodeOf(key, options.GetTypeInfo(Contract.KeyType!)) is not JsonValue written) return null;
-
-        // As a key, an enum has its name even if its values are written as numbers.
-        var name = key is Enum && written.GetValueKind() == JsonValueKind.Number ? key.ToString()! : written.ToString();
-        return key is string or Enum && options.DictionaryKeyPolicy is { } policy ? policy.ConvertName(name) : name;
-    }
 }

@@ -29,7 +29,6 @@ public sealed class DocumentTransaction
         Add(new AtomicItem(key, DocumentOperation.Put(_json.WriteAt(key, document))) { IfMatch = ifMatch, TimeToLive = timeToLive });
 
     /// <summary>Changes members of a document. Its guards, and that the document exists, are conditions of the transaction.</summary>
-    /// <remarks>Computed members are stored again after the commit. <c>RunTransactionAsync</c> stores them in the commit.</remarks>
     public DocumentTransaction Update<T>(string key, Action<DocumentChange<T>> change, string? ifMatch = null)
     {
         KeyPrefixAttribute.RequireFor(typeof(T), key);
@@ -66,7 +65,7 @@ public sealed class DocumentTransaction
     {
         if (_items.Count == 0) return;
 
-        var results = await new TypedBatch(_client, _bucket, [.. _items], idempotencyKey).CommitAsync(cancel);
+        var results = await new TypedBatch(_client, _bucket, [.. _items], idempotencyKey).RunAsync(cancel);
         AssignedNumber.Learn(_numbers, results);
     }
 

@@ -44,6 +44,28 @@ public sealed partial class DocumentType
         return RunEditAsync(bucket, key, initial, edit, options, cancel);
     }
 
+    /// <summary>Saves a form. It writes only what differs from the object that the form has shown, so other changes stay.</summary>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="key">The document.</param>
+    /// <param name="loaded">The object that the form has shown, or a copy of it.</param>
+    /// <param name="edited">Another object, with the values of the form.</param>
+    /// <param name="options">As for an edit.</param>
+    /// <param name="cancel">Stops waiting.</param>
+    /// <returns>The document with all changes. If it is missing, <see cref="Datum{T}.Exists"/> is false and nothing is written.</returns>
+    /// <exception cref="SaveConflictException{T}">Somebody else has given one of the changed members another value.</exception>
+    public Task<Datum<T>> SaveAsync<T>(
+        string bucket, string key, T loaded, T edited, EditOptions? options = null, CancellationToken cancel = default)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(loaded);
+        ArgumentNullException.ThrowIfNull(edited);
+        if (ReferenceEquals(loaded, edited))
+            throw new ArgumentException("Both are the same object, so they have no difference. Let the form edit a copy.", nameof(edited));
+
+        var changes = new FormChanges<T>(loaded, edited, _json, $"{bucket}/{key}");
+        return RunEditAsync<T>(bucket, key, initial: null, changes.ApplyTo, options, cancel);
+    }
+
     private Task<Datum<T>> RunEditAsync<T>(
         string bucket, string key, T? initial, Func<T, T> edit, EditOptions? options, CancellationToken cancel)
         where T : class

@@ -1,7 +1,8 @@
+using System.Diagnostics;
 using System.Linq.Expressions;
 using System.Text.Json;
-using GossipCluster.Json.Edits;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Edits;
 
 #pragma warning disable RS0026 // The type argument decides between these methods and those of the base class.
 
@@ -35,7 +36,10 @@ public sealed partial class DocumentType
     public Task AddIndexAsync<T>(DocumentIndex<T> index, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(index);
-        return _client.AddIndexesAsync(_name, [index.NameIn(_json)], cancel);
+        var name = index.NameIn(_json);
+        return index.NameWithDefaultsIn(_json) is { } stricter
+            ? AddUniqueAsync(name, stricter, cancel)
+            : _client.AddIndexesAsync(_name, [name], cancel);
     }
 
     /// <summary>Finds documents by an indexed member, in the order of its values. It fetches one page after another.</summary>
@@ -71,9 +75,26 @@ public sealed partial class DocumentType
             ? (options ?? new WatchOptions()) with { Prefix = prefix }
             : options;
 
+    /// <summary>Version 0.6 has declared only the first index. Its applications must still start if the second one is refused.</summary>
+    private async Task AddUniqueAsync(string name, string stricter, CancellationToken cancel)
+    {
+        var isOld = _client is GossipClusterClient client && await client.HasIndexAsync(_name, name, cancel);
+        try
+        {
+            await _client.AddIndexesAsync(_name, [stricter], cancel);
+        }
+        catch (GossipClusterException refused) when (
+            refused.Failure == Failure.Refused && (isOld || refused.Title != "index-has-duplicates"))
+        {
+            Trace.TraceWarning($"The index {name} of '{_name}' does not compare missing members yet. {refused.Sentence}");
+        }
+
+        await _client.AddIndexesAsync(_name, [name], cancel);
+    }
+
     private DocumentMember Indexed(LambdaExpression member)
     {
-        var found = DocumentMember.Of(member, _json);
+        var found = Untranslatable.IfTimeless(DocumentMember.Of(member, _json));
         return ElementMatch.IsIn(found.Pointer)
             ? throw new ArgumentException($"'{member}' names an element. An index can have only the whole collection.", nameof(member))
             : found;

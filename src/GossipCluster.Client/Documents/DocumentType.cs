@@ -35,10 +35,13 @@ public sealed partial class DocumentType : BucketType<JsonElement>
     }
 
     /// <summary>The same documents through the source generator. Names are in camel case, unless the context has another policy.</summary>
-    public DocumentType With(JsonSerializerContext context) => new(_client, _name, DocumentJson.Of(context)) { Mode = Mode };
+    public DocumentType With(JsonSerializerContext context) => With(DocumentJson.Of(context));
 
     /// <summary>The same documents with your own options of the serializer. Keep the result, because it copies the options.</summary>
-    public DocumentType With(JsonSerializerOptions options) => new(_client, _name, DocumentJson.Of(options)) { Mode = Mode };
+    public DocumentType With(JsonSerializerOptions options) => With(DocumentJson.Of(options));
+
+    /// <summary>The same documents, where edits treat each record or struct inside them as <see cref="WholeAttribute"/>.</summary>
+    public DocumentType WithWholeRecords() => With(_json.WithWholeRecords);
 
     /// <summary>Reads a document. If the key does not exist, the value is the default of its type.</summary>
     /// <exception cref="JsonException">The document does not fit the class.</exception>
@@ -69,8 +72,8 @@ public sealed partial class DocumentType : BucketType<JsonElement>
             ? _client.DeleteAsync(new DataKey(_name, bucket, key), context: null, cancel)
             : _client.DeleteWithAsync(new DataKey(_name, bucket, key), options, cancel);
 
-    /// <summary>Changes members in one write. It reads the document only if that is not stored as the class writes it.</summary>
-    /// <remarks>If the class has computed members, a read and a second write store them again.</remarks>
+    /// <summary>Changes members in one write, as the same assignments would in an edit.</summary>
+    /// <remarks>It reads the document only if the class has logic for these members, or writes them in another form.</remarks>
     /// <exception cref="GossipClusterException">The document does not exist (404), or a guard or the request has failed.</exception>
     public Task<Written<T>> UpdateAsync<T>(
         string bucket, string key, Action<DocumentChange<T>> change, WriteOptions? options = null, CancellationToken cancel = default)
@@ -78,9 +81,7 @@ public sealed partial class DocumentType : BucketType<JsonElement>
         KeyPrefixAttribute.RequireFor(typeof(T), key);
         var typed = DocumentChange<T>.Of(change, _json);
         var address = new DataKey(_name, bucket, key);
-        options ??= WriteOptions.None;
-        var changing = new TypedUpdate(_client, address, typed, options).RunAsync(cancel);
-        return ParseAsync<T>(bucket, new ComputedRefresh(_client, address, typed).AfterAsync(changing, options, cancel));
+        return ParseAsync<T>(bucket, TypedUpdate.RunAsync(_client, address, typed, options ?? WriteOptions.None, cancel));
     }
 
     /// <summary>Adds to an integer of an existing document. All concurrent increments count.</summary>
@@ -113,6 +114,9 @@ public sealed partial class DocumentType : BucketType<JsonElement>
     }
 
     internal T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
+
+    private DocumentType With(DocumentJson json) =>
+        new(_client, _name, _json.KeepsRecordsWhole ? json.WithWholeRecords : json) { Mode = Mode };
 
     private async Task<Written<T>> ParseAsync<T>(string bucket, Task<Written<JsonElement>> writing)
     {

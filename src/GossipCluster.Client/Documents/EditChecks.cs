@@ -25,8 +25,20 @@ internal sealed class EditChecks(EditMode mode)
     /// <summary>The pointer for which the last attempt needed a majority; null if there was none.</summary>
     public string? DecidingPointer => _deciding is [var first, ..] ? first.Place.Pointer : null;
 
+    /// <inheritdoc cref="EditPlan.IsRewrite"/>
+    public bool IsRewrite { get; private set; }
+
     public void AddTo(DocumentSteps steps, EditPlan plan, StepForm form, int attempt)
     {
+        IsRewrite = plan.IsRewrite;
+        if (plan.IsRewrite)
+        {
+            _deciding = [new Check(plan.Root, CheckKind.Deciding, IsForDevices: true)];
+            Expect(steps, plan.Root, form);
+            return;
+        }
+
+        _deciding = [];
         if (mode == EditMode.LaterWins && plan.ReplacesRoot && !plan.Root.Stored.IsMissing())
         {
             steps.ExpectPresent(string.Empty);
@@ -41,13 +53,7 @@ internal sealed class EditChecks(EditMode mode)
         var decides = mode == EditMode.Merge || form == StepForm.Older;
         _deciding = [.. plan.Checks.Where(check => decides && check is { Kind: CheckKind.Deciding, Place.IsInElement: false })];
         var checks = form == StepForm.Older ? Check.Outermost(_deciding) : Choose(plan, attempt);
-        foreach (var (place, _, _) in checks)
-        {
-            var stored = place.Stored;
-            if (stored.IsMissing()) steps.ExpectMissing(place.Pointer);
-            else if (form == StepForm.Older || stored.Text().Length <= ValueBytesMax) steps.Expect(place.Pointer, stored.ToNode());
-            else steps.ExpectHash(place.Pointer, stored.Text());
-        }
+        foreach (var (place, _, _) in checks) Expect(steps, place, form);
 
         var extended = plan.Checks.Where(check => check.Kind == CheckKind.Extended && form != StepForm.Older).Take(Check.CountMax).ToList();
         foreach (var (list, _, _) in extended) steps.ExpectPresent(list.Pointer);
@@ -61,6 +67,14 @@ internal sealed class EditChecks(EditMode mode)
     /// <summary>True if this document fails one of the checks for which the last attempt needed a majority.</summary>
     public bool FailsDeciding(JsonElement document) =>
         _deciding.Exists(check => !ValueAt(check.Place.Pointer, document).IsSame(check.Place.Stored));
+
+    private static void Expect(DocumentSteps steps, Place place, StepForm form)
+    {
+        var stored = place.Stored;
+        if (stored.IsMissing()) steps.ExpectMissing(place.Pointer);
+        else if (form == StepForm.Older || stored.Text().Length <= ValueBytesMax) steps.Expect(place.Pointer, stored.ToNode());
+        else steps.ExpectHash(place.Pointer, stored.Text());
+    }
 
     private static JsonElement ValueAt(string pointer, JsonElement document) =>
         pointer.Split('/').Skip(1).Aggregate(document, (value, name) => value.Member(JsonPointer.Unescape(name)));

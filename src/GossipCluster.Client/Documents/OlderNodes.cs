@@ -24,6 +24,7 @@ internal static class OlderNodes
 
     private static readonly Refusals OfSteps = new();
     private static readonly Refusals OfFirstPrimary = new();
+    private static readonly Refusals OfAdditions = new();
 
     /// <summary>Sends the current steps, or those of version 0.5.</summary>
     public static Task<TResult> SendAsync<TResult>(IGossipCluster client, Func<StepForm, Task<TResult>> send) =>
@@ -32,6 +33,13 @@ internal static class OlderNodes
     /// <summary>Sends steps that may ask for the first primary. Version 0.6 needs a guard for that, which 0.5 refuses too.</summary>
     public static Task<TResult> SendAsync<TResult>(IGossipCluster client, DocumentSteps steps, Func<DocumentSteps, Task<TResult>> send) =>
         steps.WantsFirstPrimary ? OfFirstPrimary.SendAsync(client, () => send(steps), () => send(WithGuard(steps))) : send(steps);
+
+    /// <summary>Sends edits with their limits and receipts, which version 0.6 refuses. The callback gets the form of each edit.</summary>
+    public static Task<TResult> SendAsync<TResult>(
+        IGossipCluster client, IEnumerable<DocumentSteps?> edits, Func<Func<DocumentSteps, DocumentSteps>, Task<TResult>> send) =>
+        edits.Any(steps => steps is { HasAdditions: true })
+            ? OfAdditions.SendAsync(client, () => send(steps => steps.WithAdditions()), () => send(steps => steps))
+            : send(steps => steps);
 
     private static DocumentSteps WithGuard(DocumentSteps steps)
     {

@@ -28,7 +28,7 @@ internal sealed class VersionedEdit<T>(DocumentJson json, LambdaExpression versi
         lock (_gate)
         {
             var (edited, difference) = ObjectEdit.Run<T>(document, initial: null, CheckAndEdit, json, place);
-            return new MigrationSteps(stored, difference, ChangesByVersion(stored, json.Write(edited), place));
+            return new MigrationSteps(stored, difference, ChangesByVersion(json.Write(edited), place));
         }
 
         T CheckAndEdit(T value)
@@ -71,7 +71,7 @@ internal sealed class VersionedEdit<T>(DocumentJson json, LambdaExpression versi
     }
 
     /// <summary>The version is set in the JSON, because an immutable class has no setter for it.</summary>
-    private Dictionary<string, JsonNode?> ChangesByVersion(JsonObject stored, JsonObject edited, string place)
+    private Dictionary<string, JsonNode?> ChangesByVersion(JsonObject edited, string place)
     {
         var before = AsRead(edited, place);
         edited[_name] = to;
@@ -81,9 +81,7 @@ internal sealed class VersionedEdit<T>(DocumentJson json, LambdaExpression versi
 
         return after
             .Where(member => member.Key == _name || !JsonNode.DeepEquals(member.Value, before[member.Key]))
-            .ToDictionary(member => PointerOf(member.Key), member => member.Value, StringComparer.Ordinal);
-
-        string PointerOf(string name) => DocumentMember.PointerTo(string.Empty, SpellingOf(name, stored));
+            .ToDictionary(member => DocumentMember.PointerTo(string.Empty, member.Key), member => member.Value, StringComparer.Ordinal);
     }
 
     private JsonObject AsRead(JsonObject document, string place) =>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Linq.Expressions;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using GossipCluster.Client.Queries;
 
@@ -41,7 +42,8 @@ public sealed class DocumentIndex<T>
     /// <summary>Adds a member in the opposite direction. An index is read both ways, so only a mixed order needs this.</summary>
     public DocumentIndex<T> ThenByDescending(Expression<Func<T, object?>> member) => Then(member, descends: true);
 
-    /// <summary>Refuses a second document with the same values in an atomic bucket, unless one of them is null or missing.</summary>
+    /// <summary>Refuses a second document with the same values in an atomic bucket, unless one of them is null.</summary>
+    /// <remarks>A missing member counts as its default, unless all members of the index are missing.</remarks>
     public DocumentIndex<T> Unique() => new(_parts, _predicates, isUnique: true);
 
     /// <summary>Indexes only the documents that meet a condition. A query can use the index if it has that condition too.</summary>
@@ -61,11 +63,36 @@ public sealed class DocumentIndex<T>
     /// <summary>The name of the index for the documents of <see cref="DocumentType.With(JsonSerializerOptions)"/>.</summary>
     public string ToName(JsonSerializerOptions options) => NameIn(DocumentJson.Of(options));
 
-    internal string NameIn(DocumentJson json)
+    internal string NameIn(DocumentJson json, JsonObject? defaults = null)
     {
         var parts = _parts.ConvertAll(part => new SortPart(SubjectOf(part.Member!, json), part.Descends));
         var where = Clause.AllOf(new ClassScope(typeof(T), json).ToCondition(), PredicateReader.ReadAll(_predicates, json, used: []));
-        return QuerySyntax.IndexName(parts, _isUnique, where);
+        return QuerySyntax.IndexName(parts, _isUnique, where, defaults);
+    }
+
+    /// <summary>The index that also compares missing members, as their defaults; null if this one needs none.</summary>
+    internal string? NameWithDefaultsIn(DocumentJson json)
+    {
+        if (!_isUnique || _parts.Count < 2) return null;
+
+        var defaults = new JsonObject();
+        foreach (var member in _parts.Select(part => Find(QueryMember.DocumentOf(part.Member!, json), part.Member!.Body)))
+        {
+            if (DefaultOf(member) is { } value) defaults[member.Place.Pointer] = JsonValue.Create(value);
+        }
+
+        return defaults.Count > 0 ? NameIn(json, defaults) : null;
+    }
+
+    /// <summary>Null unless a missing member always reads as the same scalar.</summary>
+    private static JsonElement? DefaultOf(QueryMember member)
+    {
+        if (member.Collection is not null || member.Place.Owners.Any(owner => owner.Stored?.Property.IsGetNullable == true)) return null;
+
+        return MissingMembers.ValuesOf(MissingMembers.AbsencesOf(member.Place)) is [var only]
+            && only.ValueKind is not (JsonValueKind.Null or JsonValueKind.Object or JsonValueKind.Array)
+                ? only
+                : null;
     }
 
     private static QueryMember Find(QueryMember root, Expression body) => body switch

@@ -12,8 +12,8 @@ internal sealed class QueryRun : IQueryRun
     private readonly DataKey _bucket;
     private readonly Type _class;
     private readonly QueryOptions _options;
-    private readonly List<QueryMember> _used = [];
     private readonly Search _search;
+    private readonly ResultCheck _check;
 
     public QueryRun(IGossipCluster client, DataKey bucket, QueryExpressions query, QueryOptions options)
     {
@@ -21,7 +21,8 @@ internal sealed class QueryRun : IQueryRun
         _bucket = bucket;
         _class = query.Class;
         _options = options;
-        _search = query.Translate(_used);
+        _check = new ResultCheck(query);
+        _search = _check.Search;
     }
 
     /// <summary>True if the caller's result has a place to say that it is partial.</summary>
@@ -33,7 +34,8 @@ internal sealed class QueryRun : IQueryRun
 
         var request = QuerySyntax.RequestOf(_search);
         request["limit"] = page.PageSize;
-        return (await SendAsync(request, page.After, cancel)).ToPage();
+        var answer = await SendAsync(request, page.After, cancel);
+        return _check.Filter(answer.ToPage());
     }
 
     /// <summary>The sum of the query, or its count if it has none. A node answers a long one in parts.</summary>
@@ -73,7 +75,7 @@ internal sealed class QueryRun : IQueryRun
         }
         catch (GossipClusterException refused) when (refused.Title == Problem.NoSuchIndex && _options.Index is null)
         {
-            throw refused.Saying(IndexAdvice.For(refused.MissingIndex, _bucket.BucketType, _class, _search, _used));
+            throw refused.Saying(IndexAdvice.For(refused.MissingIndex, _bucket.BucketType, _class, _search, _check.Used));
         }
     }
 

@@ -23,11 +23,12 @@ internal static class QuerySyntax
         return request;
     }
 
-    public static string IndexName(IReadOnlyList<SortPart> parts, bool isUnique, Clause where)
+    public static string IndexName(IReadOnlyList<SortPart> parts, bool isUnique, Clause where, JsonObject? defaults = null)
     {
         if (parts is [{ Descends: false } only] && !isUnique && where.IsTrue) return NameOf(only.Subject);
 
         var members = isUnique ? $"unique({TextOf(parts)})" : $"({TextOf(parts)})";
+        if (defaults is not null) members = $"{members} defaults {defaults.ToJsonString(Readable)}";
         return where.IsTrue ? members : $"{members} where {JsonOf(where).ToJsonString(Readable)}";
     }
 

@@ -89,6 +89,26 @@ public sealed class ObjectTransaction
         return number;
     }
 
+    /// <summary>Takes the next number of a counter now, so that the callback can use it. Numbers have no gaps.</summary>
+    /// <remarks>Unlike <see cref="AssignNumber"/>, this reads the counter. So concurrent transactions on it run again.</remarks>
+    /// <param name="counter">The key of the counter, as for <see cref="AssignNumber"/>.</param>
+    /// <exception cref="InvalidOperationException">The key has another document, or the transaction uses it as an object.</exception>
+    public async Task<long> NextNumberAsync(string counter)
+    {
+        lock (_gate)
+        {
+            if (EntryOf(counter) is { IsKnown: true } known) return known.TakeNumber();
+        }
+
+        var results = await _bucket.ReadAsync([counter], _cancel);
+        lock (_gate)
+        {
+            var entry = EntryOf(counter);
+            if (!entry.IsKnown) entry.Read = results[counter];
+            return entry.TakeNumber();
+        }
+    }
+
     /// <summary>Deletes a document. It is no error if there is none.</summary>
     public void Delete(string key)
     {

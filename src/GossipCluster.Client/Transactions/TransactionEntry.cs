@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Client.Differences;
 using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
@@ -18,6 +19,7 @@ internal sealed class TransactionEntry(string key, string place, DocumentJson js
     private TimeSpan? _timeToLive;
     private bool _isDeleted;
     private bool _wasGiven;
+    private long? _lastNumber;
 
     public string Key => key;
 
@@ -34,6 +36,7 @@ internal sealed class TransactionEntry(string key, string place, DocumentJson js
     public T? ValueAs<T>()
         where T : class
     {
+        RequireNoCounter();
         if (KeepsStored && _tracked is null) Track<T>();
         return _value is null or T ? (T?)_value : throw OtherClass(typeof(T));
     }
@@ -41,6 +44,7 @@ internal sealed class TransactionEntry(string key, string place, DocumentJson js
     public void Store<T>(T document, TimeSpan? timeToLive)
         where T : class
     {
+        RequireNoCounter();
         if (!IsKnown) throw new InvalidOperationException($"The transaction has not read {place}. Read it first, or use Create.");
         if (KeepsStored && _tracked is null) Track<T>();
         if (_tracked is { } tracked && !tracked.Class.IsInstanceOfType(document)) throw OtherClass(document.GetType());
@@ -60,8 +64,20 @@ internal sealed class TransactionEntry(string key, string place, DocumentJson js
         Store(document, timeToLive);
     }
 
+    public long TakeNumber()
+    {
+        if (_value is not null || _isDeleted)
+            throw new InvalidOperationException($"The transaction has {place} as an object, not as a counter.");
+
+        // A counter that expired would give its numbers again.
+        _timeToLive = Timeout.InfiniteTimeSpan;
+        _lastNumber = checked((_lastNumber ?? StoredNumber()) + 1);
+        return _lastNumber.Value;
+    }
+
     public void Delete()
     {
+        RequireNoCounter();
         _isDeleted = true;
         _tracked = null;
         _writeNew = null;
@@ -96,8 +112,31 @@ internal sealed class TransactionEntry(string key, string place, DocumentJson js
         return DocumentOperation.Edit(steps);
     }
 
+    private static Operation Counting(long last)
+    {
+        var steps = new DocumentSteps();
+        steps.Default(string.Empty, new JsonObject());
+        steps.Set("/last", last);
+        return DocumentOperation.Edit(steps);
+    }
+
+    private long StoredNumber()
+    {
+        if (!Read!.Exists) return 0;
+
+        return Read.Value.Member("last") is { ValueKind: JsonValueKind.Number } last && last.TryGetInt64(out var number)
+            ? number
+            : throw new InvalidOperationException($"The document {place} is no counter, because its member 'last' is no integer.");
+    }
+
+    private void RequireNoCounter()
+    {
+        if (_lastNumber is not null) throw new InvalidOperationException($"The transaction has {place} as a counter, not as an object.");
+    }
+
     private Operation? OperationOf(StepForm form)
     {
+        if (_lastNumber is { } last) return Counting(last);
         if (_writeNew is not null) return DocumentOperation.Put(_writeNew());
         if (_tracked is not { } tracked) return null;
 

@@ -47,6 +47,10 @@ internal static class DocumentErrors
     public static OperationError Overflow(ReadOnlySpan<byte> place) =>
         Of(OperationProblem.CounterOverflow, $"The increment would take '{PointerOf(place)}' beyond 64 bits.");
 
+    public static OperationError BeyondLimit(ReadOnlySpan<byte> place, ExactNumber result, decimal limit) => Of(
+        OperationProblem.CounterOverflow,
+        FormattableString.Invariant($"The increment would take '{PointerOf(place)}' to {result}, beyond its limit of {limit}."));
+
     public static OperationError ArrayFull(ReadOnlySpan<byte> place, int bytesMax) =>
         Of(OperationProblem.TooLarge, $"The array '{PointerOf(place)}' would take more than {bytesMax} bytes.");
 

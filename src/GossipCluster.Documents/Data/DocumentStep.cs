@@ -35,6 +35,9 @@ public abstract record DocumentStep
         /// <summary>The edit is refused if the result would be less.</summary>
         public decimal? AtLeast { get; init; }
 
+        /// <summary>The edit is refused if the result would pass it in the direction of <see cref="By"/>. That needs no decision.</summary>
+        public decimal? Limit { get; init; }
+
         internal bool HasPlaces => By.Scale > 0 || AtLeast?.Scale > 0;
     }
 

@@ -19,8 +19,9 @@ internal static class DocumentWire
     // This and an identity can come before all of that.
     private const byte WithIdentity = 0x82;
 
-    // This can be the very first byte.
+    // These can be the very first bytes, the receipt in front.
     private const byte ForFirstPrimary = 0x83;
+    private const byte WithReceipt = 0x84;
 
     private enum Kind : byte
     {
@@ -36,10 +37,17 @@ internal static class DocumentWire
         AddDecimal = 10,
         OnElements = 11,
         Rewrite = 12,
+        AddWithLimit = 13,
     }
 
     public static void Write(WireWriter writer, EditDocument edit)
     {
+        if (!edit.Receipt.IsEmpty)
+        {
+            writer.WriteByte(WithReceipt);
+            writer.WritePrefixed(edit.Receipt.Span);
+        }
+
         if (edit.WantsFirstPrimary) writer.WriteByte(ForFirstPrimary);
         if (edit.Identity is { } identity)
         {
@@ -62,6 +70,7 @@ internal static class DocumentWire
 
     public static EditDocument Read(ref WireReader reader)
     {
+        var receipt = Take(ref reader, WithReceipt) ? reader.ReadPrefixed().ToArray() : default(ReadOnlyMemory<byte>);
         var wantsFirstPrimary = Take(ref reader, ForFirstPrimary);
         uint? identity = Take(ref reader, WithIdentity) ? DocumentIdentity.Form.Read(ref reader) : null;
         var ahead = reader;
@@ -83,6 +92,7 @@ internal static class DocumentWire
             IsLocal = first == WithKindsAndLocal,
             WantsFirstPrimary = wantsFirstPrimary,
             Identity = identity,
+            Receipt = receipt,
         };
     }
 
@@ -123,6 +133,9 @@ internal static class DocumentWire
                 StepForms.Placements.Write(writer, inner.Placements);
                 ElementList.Write(writer, inner.Appended);
                 break;
+            case Increment { Limit: not null } increment:
+                StepForms.LimitedIncrement.Write(writer, increment);
+                break;
             case Increment { HasPlaces: true } increment:
                 StepForms.DecimalIncrement.Write(writer, increment);
                 break;
@@ -151,6 +164,7 @@ internal static class DocumentWire
         Enter => Kind.Enter,
         Remove => Kind.Remove,
         OnElements => Kind.OnElements,
+        Increment { Limit: not null } => Kind.AddWithLimit,
         Increment { HasPlaces: true } => Kind.AddDecimal,
         Increment => Kind.Increment,
         Append => Kind.Append,
@@ -177,6 +191,7 @@ internal static class DocumentWire
             Kind.Default => new Default(ReadStep(ref reader, below), Forms.Flag.Read(ref reader) ? ReadStep(ref reader, below) : null),
             Kind.SetWhole => new SetObject(ReadMembers(ref reader, below)) { IsWhole = true },
             Kind.AddDecimal => StepForms.DecimalIncrement.Read(ref reader),
+            Kind.AddWithLimit => StepForms.LimitedIncrement.Read(ref reader),
             Kind.OnElements => ReadElements(ref reader, below),
             Kind.Rewrite => new Rewrite(),
             _ => new Remove(),

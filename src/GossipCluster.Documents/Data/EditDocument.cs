@@ -19,6 +19,9 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
     /// <summary>True if the first reachable primary of the region runs it, even if its guards would let any primary do that.</summary>
     public bool WantsFirstPrimary { get; init; }
 
+    /// <summary>A hash that stands for the edit in its receipt, so that a repeat may have other steps. Most edits have none.</summary>
+    public ReadOnlyMemory<byte> Receipt { get; init; }
+
     /// <summary>For the put of a restore: the <see cref="DocumentIdentity"/> that the document gets, even if it exists.</summary>
     public uint? Identity { get; init; }
 
@@ -33,7 +36,9 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
         || Expect.Any(expected => expected.Kind != ExpectationKind.Value || expected.HasSelector);
 
     /// <inheritdoc/>
-    public override Capability? Needs => WantsFirstPrimary ? Capability.FirstPrimary : null;
+    public override Capability? Needs => !Receipt.IsEmpty || HasLimit ? Capability.TypedEdits
+        : WantsFirstPrimary ? Capability.FirstPrimary
+        : null;
 
     /// <inheritdoc/>
     public override bool IsRepeatable => false;
@@ -51,12 +56,20 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
 
     bool IEdit.TakesTurns => WantsFirstPrimary || (IsLocal && NeedsExactCheck);
 
-    /// <summary>After an unknown outcome, a client repeats the edit without its local guards.</summary>
-    Operation IEdit.ForReceipt => IsLocal ? new EditDocument(Root) : this;
+    /// <summary>After an unknown outcome, a client repeats the edit without its local guards. Older clients send no limits.</summary>
+    Operation IEdit.ForReceipt => !Receipt.IsEmpty ? new EditDocument(new DocumentStep.Set(Receipt))
+        : IsLocal ? new EditDocument(UnlimitedRoot)
+        : this with { Root = UnlimitedRoot };
+
+    Operation IEdit.ForReceiptOfBatch => Receipt.IsEmpty ? this with { Root = UnlimitedRoot } : ((IEdit)this).ForReceipt;
 
     /// <summary>A member that exists is seldom removed, so its presence is checked by any primary, unless the edit removes.</summary>
     private bool NeedsExactCheck =>
         Expect.Any(expected => expected.Kind != ExpectationKind.Presence) || HasBound || HasStep(Root, step => step is DocumentStep.Remove);
+
+    private bool HasLimit => HasStep(Root, step => step is DocumentStep.Increment { Limit: not null });
+
+    private DocumentStep UnlimitedRoot => HasLimit ? WithoutLimits(Root) : Root;
 
     private bool HasBound => HasStep(Root, step => step is DocumentStep.Increment { AtLeast: not null });
 
@@ -105,6 +118,17 @@ public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Docume
         DocumentStep.OnMembers inner => inner.Members.Any(member => HasStep(member.Step, isWanted)),
         DocumentStep.OnElements inner => inner.Elements.Any(element => HasStep(element.Step, isWanted)),
         _ => false,
+    };
+
+    private static DocumentStep WithoutLimits(DocumentStep step) => step switch
+    {
+        DocumentStep.Increment increment => increment with { Limit = null },
+        DocumentStep.Default { Then: { } then } given => given with { Then = WithoutLimits(then) },
+        DocumentStep.OnMembers inner =>
+            inner with { Members = [.. inner.Members.Select(member => member with { Step = WithoutLimits(member.Step) })] },
+        DocumentStep.OnElements inner =>
+            inner with { Elements = [.. inner.Elements.Select(element => element with { Step = WithoutLimits(element.Step) })] },
+        _ => step,
     };
 
     private static bool IsRemoving(DocumentStep root) => !HasStep(

@@ -21,6 +21,7 @@ internal readonly struct NumberStaging(OperationStager stager)
         var result = shown + amount;
         if (increment.AtLeast is { } least && result.IsLessThan(ExactNumber.Of(least)))
             return DocumentErrors.TooLittle(Cursor.Path, result, least);
+        if (result.Passes(increment.Limit, increment.By)) return DocumentErrors.BeyondLimit(Cursor.Path, result, increment.Limit!.Value);
         if (!result.IsInRange) return DocumentErrors.Overflow(Cursor.Path);
 
         if (sum is null && member.Node?.Increments is not null) await RemoveIgnored(member.Node);

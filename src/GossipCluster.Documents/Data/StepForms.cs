@@ -15,6 +15,11 @@ internal static class StepForms
         (by, least) => new DocumentStep.Increment(by) { AtLeast = least },
         increment => (increment.By, increment.AtLeast));
 
+    public static Form<DocumentStep.Increment> LimitedIncrement { get; } = Fields(
+        DecimalIncrement, Amount,
+        (increment, limit) => increment with { Limit = limit },
+        increment => (increment, increment.Limit!.Value));
+
     public static Form<ElementSelector> Selector { get; } = Fields(
         Bytes(int.MaxValue), Number(0, int.MaxValue, "the number of a match"),
         (json, number) => new ElementSelector(json, number),

@@ -31,6 +31,9 @@ public sealed record IndexList(ImmutableArray<string> Names)
     /// <summary>Each query looks at all of them, so they are read once.</summary>
     internal IndexShape[] Shapes => field ??= [.. Names.Select(IndexShape.Of)];
 
+    /// <summary>True for a valid name that nodes of 0.6 cannot read.</summary>
+    public static bool HasDefaults(string name) => FaultOf(name) is null && IndexShape.Of(name).Defaults is not null;
+
     /// <summary>Why a data type cannot have these indexes, as the end of a sentence that begins with "indexes"; null if it can.</summary>
     public string? ConflictWith(DataType type)
     {

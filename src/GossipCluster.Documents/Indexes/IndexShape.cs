@@ -6,7 +6,7 @@ namespace GossipCluster.Documents.Indexes;
 /// <summary>The meaning of the name of an index.</summary>
 /// <remarks>
 /// <code>
-/// name := pointer | "$key" | (parts | "(" parts ")" | "unique(" parts ")") ["where" condition]
+/// name := pointer | "$key" | (parts | "(" parts ")" | "unique(" parts ")" ["defaults" object]) ["where" condition]
 /// </code>
 /// For the parts, see <see cref="PartReader"/>. A <i>tuple</i> is one field for each part. An entry is a bucket, a tuple and a key's name.
 /// </remarks>
@@ -38,6 +38,9 @@ internal sealed class IndexShape
     /// <summary>The index has only the documents that meet this.</summary>
     public Condition Where { get; private init; } = Condition.True;
 
+    /// <summary>What missing members count as. Such an index cannot tell a missing member from its default, so no query uses it.</summary>
+    public MemberDefaults? Defaults { get; private init; }
+
     /// <summary>The member, if the name is just its pointer. Such an index also has losing versions, and both places of a time.</summary>
     public IndexedMember? OnlyMember => Name.StartsWith('/') ? Parts[0].Operand.Member : null;
 
@@ -58,10 +61,11 @@ internal sealed class IndexShape
         if (parts.Exists(part => part.Operand.Member is null))
             throw new FormatException($"every index ends with the key, so leave out {IndexList.Keys}");
 
+        var defaults = isUnique && reader.TryTake("defaults") ? MemberDefaults.Parse(reader.ReadObject()) : null;
         var where = Condition.True;
         if (reader.TryTake("where")) where = ConditionParser.Parse(reader.Rest, MemberDefaults.None);
         else reader.End();
-        return new IndexShape(name, parts) { IsUnique = isUnique, Where = where };
+        return new IndexShape(name, parts) { IsUnique = isUnique, Where = where, Defaults = defaults };
     }
 
     /// <summary>The tuples of a document; null if there are more than <see cref="MemberItems.ValuesMax"/>.</summary>
@@ -77,7 +81,7 @@ internal sealed class IndexShape
         List<byte[]>? tuples = [[]];
         foreach (var part in Parts)
         {
-            var values = OnlyMember is { } member ? MemberItems.StoredValuesIn(member.TextsIn(json)) : part.Operand.ValuesIn(name, json);
+            var values = OnlyMember is { } member ? MemberItems.StoredValuesIn(member.TextsIn(json)) : ValuesOf(part, name, json);
             isCut |= values.Exists(value => value.Length >= IndexValue.KeptBytesMax);
             tuples = Combine(tuples, values.ConvertAll(value => part.FieldOf(value)));
         }
@@ -93,7 +97,7 @@ internal sealed class IndexShape
         List<byte[]>? combinations = [[]];
         foreach (var part in Parts)
         {
-            var values = part.Operand.ValuesIn(name, json).FindAll(value => value[0] > IndexValue.Null);
+            var values = ValuesOf(part, name, json).FindAll(value => value[0] > IndexValue.Null);
             combinations = Combine(combinations, values.ConvertAll<byte[]>(value => [.. value, 0]));
         }
 
@@ -121,6 +125,16 @@ internal sealed class IndexShape
 
         for (var i = 0; i < fieldCount; i++) entry = entry[Parts[i].LengthIn(entry)..];
         return entry;
+    }
+
+    /// <summary>A document that lacks all members gets no defaults. It may be of another class, like the counter of numbers.</summary>
+    private List<byte[]> ValuesOf(IndexPart part, ReadOnlySpan<byte> name, ReadOnlyMemory<byte> json)
+    {
+        var operand = part.Operand;
+        var usesDefault = Defaults is not null && !Defaults[operand.Member].IsEmpty && IsMissing(part) && !Parts.All(IsMissing);
+        return usesDefault ? [operand.ValueOf(Defaults![operand.Member].Span)] : operand.ValuesIn(name, json);
+
+        bool IsMissing(IndexPart one) => one.Operand.Member!.TextsIn(json) is [{ IsEmpty: true }];
     }
 
     /// <summary>Appends each field to each start. Returns null if the result would be too large.</summary>

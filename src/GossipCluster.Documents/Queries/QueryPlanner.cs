@@ -71,7 +71,7 @@ public sealed class QueryPlanner
     /// <summary>Null if the index does not fit.</summary>
     internal QueryPlan? PlanFor(IndexShape shape, bool isNamed)
     {
-        if (!isNamed && !_all.Implies(shape.Where)) return null;
+        if (shape.Defaults is not null || (!isNamed && !_all.Implies(shape.Where))) return null;
         if ((PathIn(shape, _order) ?? PathIn(shape, _givenOrder)) is not { } path) return null;
 
         var narrows = _where.Terms.Count == 0 || path.IsEmpty || !_scope.Implies(shape.Where)

@@ -60,7 +60,7 @@ internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineSte
         else Add(kind, part.Shape == EditShape.Pointers ? default : JsonElement.ParseValue(ref json.Reader));
     }
 
-    protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast)
+    protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast, decimal? limit)
     {
         if (by.Scale > 0) RequireExtended();
         RequirePointer();
@@ -100,7 +100,7 @@ internal sealed class EditSteps(string key, OfflineStepKind put, List<OfflineSte
             EditFault.NoPointer => Malformed(part.Name, "must list strings"),
             EditFault.NoElements => Malformed(_path, "needs an array of the elements to append"),
             EditFault.MissingAmount => Malformed(EditGrammar.By, "is missing in an increment"),
-            EditFault.ExtraMember => Malformed(Encoding.UTF8.GetString(member), "is unknown. An increment can have by and at_least"),
+            EditFault.ExtraMember => Malformed(Encoding.UTF8.GetString(member), "is unknown. An increment can have by, at_least and limit"),
             EditFault.BadEntry => Malformed(_path, "needs an array of objects with move or insert, and optionally after and before"),
             _ when IsExtended => Malformed(_path, "needs an exact decimal in the range of 64 bits as its increment"),
             _ => Malformed(_path, "needs a 64-bit integer as its increment"),

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Linq.Expressions;
+using GossipCluster.Client;
 using GossipCluster.Client.Queries;
 
 namespace GossipCluster.Extensions.Devices;
@@ -11,7 +12,7 @@ internal sealed class SelectionValues : ExpressionVisitor
 {
     private static readonly SelectionValues Instance = new();
 
-    public static LambdaExpression ReadIn(LambdaExpression predicate) => (LambdaExpression)Instance.Visit(predicate);
+    public static LambdaExpression ReadIn(LambdaExpression predicate) => (LambdaExpression)Instance.Visit(InvariantCase.In(predicate));
 
     [return: NotNullIfNotNull(nameof(node))]
     public override Expression? Visit(Expression? node)
@@ -28,16 +29,15 @@ internal sealed class SelectionValues : ExpressionVisitor
         }
 
         var hasBlank = value is IEnumerable and not string && CapturedValues.ElementsOf(value, node).Exists(IsBlank);
-        if (!IsBlank(value) && !hasBlank) return Expression.Constant(value, node.Type);
-
-        throw new NotSupportedException(
-            $"'{NameOf(node)}' {(hasBlank ? "has an element that is" : "is")} null or empty, and would select documents that belong to "
-            + "nobody. Return OfflineAccess.None for a user without that value. To select those documents, compare with a literal.");
+        return IsBlank(value) || hasBlank
+            ? throw Blank(node, hasBlank ? "has an element that is null or empty" : "is null or empty")
+            : Expression.Constant(value, node.Type);
     }
 
     /// <summary>In <c>team != null &amp;&amp; job.Team == team</c>, the right side is not read without a team.</summary>
     protected override Expression VisitBinary(BinaryExpression node)
     {
+        if (node.NodeType == ExpressionType.Equal) RequireNoZero(node.Left, node.Right);
         if (node.NodeType is not (ExpressionType.AndAlso or ExpressionType.OrElse)) return base.VisitBinary(node);
 
         var left = Visit(node.Left);
@@ -60,6 +60,9 @@ internal sealed class SelectionValues : ExpressionVisitor
     /// <summary>In <c>teams.Any(team => team.Name == job.Team)</c>, each name is a variable too.</summary>
     protected override Expression VisitMethodCall(MethodCallExpression node)
     {
+        if (node.Method.Name is nameof(Equals) or nameof(Enumerable.Contains))
+            RequireNoZero([.. node.Arguments.Prepend(node.Object).OfType<Expression>().Select(CapturedValues.WithoutSpan)]);
+
         var call = (MethodCallExpression)base.VisitMethodCall(node);
         if (call.Arguments is [.., LambdaExpression predicate] && (call.Object ?? call.Arguments[0]) is ConstantExpression list)
         {
@@ -69,7 +72,34 @@ internal sealed class SelectionValues : ExpressionVisitor
         return call;
     }
 
-    private static bool IsBlank(object? value) => value is null or "" || Guid.Empty.Equals(value);
+    private static NotSupportedException Blank(Expression node, string fault) => new(
+        $"'{NameOf(node)}' {fault}, and would select documents that belong to "
+        + "nobody. Return OfflineAccess.None for a user without that value. To select those documents, compare with a literal.");
+
+    /// <summary>A number that must equal a member is an id. As a bound, 0 is an ordinary value.</summary>
+    private static void RequireNoZero(params Expression[] operands)
+    {
+        foreach (var operand in operands.Where(one => !IsLiteral(one) && CapturedValues.IsValue(one) && !IsEnum(one)))
+        {
+            var value = CapturedValues.Of(operand);
+            if (IsZero(value)) throw Blank(operand, "is 0");
+            if (value is IEnumerable and not string && CapturedValues.ElementsOf(value, operand).Exists(IsZero))
+                throw Blank(operand, "has an element that is 0");
+        }
+
+        // The compiler compares enums as numbers.
+        static bool IsEnum(Expression operand) =>
+            operand is UnaryExpression { Operand.Type: var type } && (Nullable.GetUnderlyingType(type) ?? type).IsEnum;
+    }
+
+    private static bool IsZero(object? value) => value is 0 or 0L or 0U or 0UL or (short)0;
+
+    private static bool IsBlank(object? value) => value is null or "" || Guid.Empty.Equals(value) || IsBlankId(value);
+
+    /// <summary>True for an id with a type of its own, such as <c>default(WorkerId)</c>.</summary>
+    private static bool IsBlankId(object value) => value is not Enum && !ClassReflection.IsOfFramework(value.GetType())
+        && ClassReflection.FieldsOf(value.GetType()).Select(one => one.GetValue(value)).ToList() is [var inner]
+        && (inner is null or "" || Guid.Empty.Equals(inner) || IsZero(inner));
 
     private static bool IsUnrounded(object? value) => value switch
     {

@@ -65,6 +65,24 @@ internal sealed class PartReader(string text)
         return new Operand(member, ignoresCase);
     }
 
+    /// <summary>Returns the text of a JSON object.</summary>
+    public string ReadObject()
+    {
+        try
+        {
+            var utf8 = Encoding.UTF8.GetBytes(Rest);
+            var json = JsonText.FirstTokenOf(utf8);
+            json.Skip();
+            var whole = Encoding.UTF8.GetString(utf8, 0, (int)json.BytesConsumed);
+            Skip(whole.Length);
+            return whole;
+        }
+        catch (Exception invalid) when (invalid is JsonException or InvalidOperationException)
+        {
+            throw Expected("a JSON object");
+        }
+    }
+
     private T ReadPart<T>(Func<Operand, bool, T> partOf)
     {
         var isDescending = TryTake("desc(");

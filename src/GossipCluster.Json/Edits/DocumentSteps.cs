@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 
 namespace GossipCluster.Json.Edits;
@@ -6,7 +7,15 @@ namespace GossipCluster.Json.Edits;
 /// <summary>The steps of one edit of a document, each at a pointer. They are kept in the JSON form of the operation.</summary>
 internal sealed class DocumentSteps
 {
-    public JsonObject Json { get; } = [];
+    private Dictionary<string, decimal>? _limits;
+
+    /// <summary>The steps that nodes of 0.6 know, and so without limits and <see cref="Receipt"/>.</summary>
+    public JsonObject Json { get; private init; } = [];
+
+    /// <summary>The text by which a node recognizes a repeat of the edit; null if the steps are the same in each repeat.</summary>
+    public string? Receipt { get; set; }
+
+    public bool HasAdditions => _limits is not null || Receipt is not null;
 
     public bool IsEmpty => Json.Count == 0;
 
@@ -36,14 +45,20 @@ internal sealed class DocumentSteps
     public void ExpectPresent(string pointer) => PointersOf(EditKind.ExpectPresent).Add((JsonNode)pointer);
 
     /// <summary>Expects the exact <paramref name="text"/> that a node has returned for a member.</summary>
-    public void ExpectHash(string pointer, ReadOnlySpan<byte> text) =>
-        Add(EditKind.ExpectHash, pointer, Convert.ToHexStringLower(SHA256.HashData(text), 0, EditGrammar.HashBytes));
+    public void ExpectHash(string pointer, ReadOnlySpan<byte> text) => Add(EditKind.ExpectHash, pointer, HashOf(text));
 
     /// <summary>Lets one primary check the guards, without a majority.</summary>
     public void CheckLocally() => Json[EditGrammar.NameOf(EditKind.Local)] = true;
 
     public void Increment(string pointer, decimal by, decimal? atLeast) =>
         Add(EditKind.Increment, pointer, atLeast is null ? by : new JsonObject { [EditGrammar.By] = by, [EditGrammar.AtLeast] = atLeast });
+
+    /// <summary>Lets the node refuse the increment of a pointer if its result would pass a number.</summary>
+    public void Limit(string pointer, decimal last)
+    {
+        _limits ??= new(StringComparer.Ordinal);
+        _limits[pointer] = last;
+    }
 
     public void Remove(string pointer) => PointersOf(EditKind.Remove).Add((JsonNode)pointer);
 
@@ -56,6 +71,23 @@ internal sealed class DocumentSteps
     /// <summary>Adds an element to an array. Without anchors, it follows the element that was last moved or inserted.</summary>
     public void Insert(string array, JsonNode? element, Anchor? after = null, Anchor? before = null) =>
         Arrange(array, new JsonObject { [EditGrammar.Insert] = element?.DeepClone() }, after, before);
+
+    /// <summary>A copy that has the limits and the receipt in its JSON.</summary>
+    public DocumentSteps WithAdditions()
+    {
+        var all = new DocumentSteps { Json = Json.DeepClone().AsObject() };
+        if (Receipt is not null) all.Json[EditGrammar.NameOf(EditKind.Receipt)] = HashOf(Encoding.UTF8.GetBytes(Receipt));
+        foreach (var (pointer, last) in _limits ?? [])
+        {
+            var increments = all.StepsOf(EditKind.Increment);
+            if (increments[pointer] is JsonValue by) increments[pointer] = new JsonObject { [EditGrammar.By] = by.DeepClone() };
+            increments[pointer]![EditGrammar.Limit] = last;
+        }
+
+        return all;
+    }
+
+    private static string HashOf(ReadOnlySpan<byte> text) => Convert.ToHexStringLower(SHA256.HashData(text), 0, EditGrammar.HashBytes);
 
     private static JsonArray ArrayIn(JsonObject parent, string name) => (JsonArray)(parent[name] ??= new JsonArray());
 

@@ -20,6 +20,7 @@ internal enum EditKind
     ExpectHash,
     Local,
     FirstPrimary,
+    Receipt,
 }
 
 /// <summary>A member of an entry of <see cref="EditKind.Arrange"/>.</summary>
@@ -66,6 +67,7 @@ internal static class EditGrammar
 {
     public const string By = "by";
     public const string AtLeast = "at_least";
+    public const string Limit = "limit";
     public const string Move = "move";
     public const string Insert = "insert";
     public const string After = "after";
@@ -91,6 +93,7 @@ internal static class EditGrammar
         new(EditKind.ExpectHash, "expect_hash", EditShape.Values),
         new(EditKind.Local, "local", EditShape.Flag),
         new(EditKind.FirstPrimary, "first_primary", EditShape.Flag),
+        new(EditKind.Receipt, "receipt", EditShape.Document),
     ];
 
     /// <summary>The names of all parts, as part of a sentence.</summary>
@@ -101,7 +104,7 @@ internal static class EditGrammar
     /// <summary>True for the parts that write nothing.</summary>
     public static bool IsGuard(EditKind kind) => kind
         is EditKind.Expect or EditKind.ExpectMissing or EditKind.ExpectPresent or EditKind.ExpectHash
-        or EditKind.Local or EditKind.FirstPrimary;
+        or EditKind.Local or EditKind.FirstPrimary or EditKind.Receipt;
 
     public static EntryMembers FindEntryMember(ReadOnlySpan<byte> name)
     {

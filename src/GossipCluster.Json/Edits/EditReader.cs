@@ -50,7 +50,7 @@ internal abstract class EditReader<TJson>
     /// <remarks>A flag is a step only if it is true. A step with entries is taken after them, at their closing bracket.</remarks>
     protected abstract void TakeStep(ref TJson json, EditPart part);
 
-    protected abstract void TakeIncrement(ref TJson json, EditPart part, decimal by, decimal? atLeast);
+    protected abstract void TakeIncrement(ref TJson json, EditPart part, decimal by, decimal? atLeast, decimal? limit);
 
     /// <summary>Takes the value of an insert, the string of a move, or the string or null of an anchor.</summary>
     protected abstract void TakeEntryMember(ref TJson json, EntryMembers member);
@@ -101,7 +101,7 @@ internal abstract class EditReader<TJson>
 
             if (part.Shape == EditShape.Entries) ReadEntries(ref json, part);
             else if (part.Shape != EditShape.Amounts) TakeStep(ref json, part);
-            else if (json.TryAmount(out var by)) TakeIncrement(ref json, part, by, atLeast: null);
+            else if (json.TryAmount(out var by)) TakeIncrement(ref json, part, by, atLeast: null, limit: null);
             else ReadGuardedIncrement(ref json, part);
         }
     }
@@ -146,15 +146,17 @@ internal abstract class EditReader<TJson>
 
         decimal? by = null;
         decimal? atLeast = null;
+        decimal? limit = null;
         while (json.NextMember(out var name))
         {
             if (Ascii.Equals(name, EditGrammar.By) && by is null) by = ReadAmount(ref json, part, EditFault.BadAmount);
             else if (Ascii.Equals(name, EditGrammar.AtLeast) && atLeast is null)
                 atLeast = ReadAmount(ref json, part, EditFault.BadMinimum);
+            else if (Ascii.Equals(name, EditGrammar.Limit) && limit is null) limit = ReadAmount(ref json, part, EditFault.BadMinimum);
             else TakeFault(ref json, part, EditFault.ExtraMember, name);
         }
 
-        if (by is { } amount) TakeIncrement(ref json, part, amount, atLeast);
+        if (by is { } amount) TakeIncrement(ref json, part, amount, atLeast, limit);
         else TakeFault(ref json, part, EditFault.MissingAmount);
     }
 

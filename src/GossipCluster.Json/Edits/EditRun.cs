@@ -14,6 +14,7 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
     private static readonly EditRefusal NamedTwice =
         new(EditRefusal.Mismatch, "changes an element that another match changes too");
 
+    private readonly ElementIndex _index = new();
     private readonly List<(EditStep Step, Slot Slot)> _writes = [];
     private readonly Dictionary<JsonArray, Arrangement> _arrangements = [];
 
@@ -57,7 +58,7 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
         var removed = step.Kind == EditKind.Remove && tokens.Length > 1 ? ElementMatch.Parse(tokens[^1]) : null;
         if (removed is not null) tokens = tokens[..^1];
 
-        var path = Slot.Along(document, tokens);
+        var path = Slot.Along(document, tokens, _index);
         if (path.Count < tokens.Length) return ElementMatch.IsToken(tokens[path.Count]) ? NoElement : NoParent;
         if (!path.Zip(tokens, TryClaim).All(isFree => isFree)) return NamedTwice;
 
@@ -66,8 +67,14 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
         if (step.Kind == EditKind.Arrange) return PlanEntries(slot, step.Entries);
 
         if (step.IsWrite) _writes.Add((step, slot));
-        else if (!slot.Exists || (slot.Value is null && ReplacesNull(step, edit))) journal.Set(slot, step.Value);
+        else if (!slot.Exists || (slot.Value is null && ReplacesNull(step, edit))) SetDefault(slot, step.Value);
         return null;
+    }
+
+    private void SetDefault(Slot slot, JsonNode? value)
+    {
+        journal.Set(slot, value);
+        _index.NoteChange(slot.Name);
     }
 
     private bool TryClaim(Slot slot, string? token) => !slot.IsElement || _claims.TryAdd(slot, token) || _claims[slot] == token;
@@ -77,7 +84,7 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
         if (!slot.Exists) return null;
         if (slot.Value is not JsonArray array) return NoElement;
 
-        foreach (var index in match.IndexesIn(array))
+        foreach (var index in _index.IndexesOf(match, array))
         {
             if (!TryClaim(new Slot(array, Name: null, index), token: null)) return NamedTwice;
             ArrangementOf(array).Remove(index);
@@ -118,6 +125,7 @@ internal sealed class EditRun(JsonObject document, Journal journal, bool checksG
         var result = start + ExactNumber.Of(step.By);
         if (checksGuards && step.AtLeast is { } least && result.IsLessThan(ExactNumber.Of(least)))
             return new EditRefusal(EditRefusal.GuardFailed, $"would be {result}, less than {ExactNumber.Of(least)}");
+        if (result.Passes(step.Limit, step.By)) return new EditRefusal("counter-overflow", $"would be {result}, beyond its limit");
         if (!result.IsInRange) return new EditRefusal("counter-overflow", "would not fit into 64 bits");
 
         journal.Set(slot, JsonNode.Parse(result.ToString()));

@@ -10,6 +10,8 @@ internal sealed record EditStep(EditKind Kind, string Pointer, JsonNode? Value)
 
     public decimal? AtLeast { get; init; }
 
+    public decimal? Limit { get; init; }
+
     public IReadOnlyList<ArrangeEntry> Entries { get; init; } = [];
 
     public bool IsGuard => EditGrammar.IsGuard(Kind);

@@ -43,11 +43,11 @@ internal class EditedDocument(JsonObject? document)
     /// <summary>Takes back all changes.</summary>
     public void Undo() => _journal.Undo(savepoint: 0);
 
-    public bool Holds(EditStep guard) => guard.Kind switch
+    public bool Holds(EditStep guard, ElementIndex? index = null) => guard.Kind switch
     {
-        EditKind.Expect => Slot.TryFind(Document, guard.Pointer, out var found) && JsonNode.DeepEquals(found, guard.Value),
-        EditKind.ExpectMissing => !Slot.TryFind(Document, guard.Pointer, out _),
-        EditKind.ExpectPresent => Slot.TryFind(Document, guard.Pointer, out _),
+        EditKind.Expect => Slot.TryFind(Document, guard.Pointer, out var found, index) && JsonNode.DeepEquals(found, guard.Value),
+        EditKind.ExpectMissing => !Slot.TryFind(Document, guard.Pointer, out _, index),
+        EditKind.ExpectPresent => Slot.TryFind(Document, guard.Pointer, out _, index),
 
         // Only a node has the text that a hash stands for.
         _ => true,
@@ -56,7 +56,9 @@ internal class EditedDocument(JsonObject? document)
     private EditRefusal? Run(ParsedEdit edit, bool checksGuards)
     {
         if (Document is null && edit.Initial is null) return EditRefusal.NotFound;
-        if (checksGuards && edit.Steps.FirstOrDefault(step => step.IsGuard && !Holds(step)) is { } failed)
+
+        var index = new ElementIndex();
+        if (checksGuards && edit.Steps.FirstOrDefault(step => step.IsGuard && !Holds(step, index)) is { } failed)
             return new EditRefusal(EditRefusal.GuardFailed, $"'{failed.Pointer}' does not have the expected value.");
 
         if (edit.Replacement is { } replacement)

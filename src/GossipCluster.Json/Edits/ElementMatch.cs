@@ -85,9 +85,12 @@ internal sealed class ElementMatch(JsonNode? pattern, int number = 0)
     }
 
     /// <summary>The positions of the elements that a remove takes.</summary>
-    public IEnumerable<int> IndexesIn(IList<JsonNode?> elements)
+    public IEnumerable<int> IndexesIn(IList<JsonNode?> elements) => IndexesAmong(Enumerable.Range(0, elements.Count), elements);
+
+    /// <summary>The same, if no element outside some ascending positions can match.</summary>
+    public IEnumerable<int> IndexesAmong(IEnumerable<int> candidates, IList<JsonNode?> elements)
     {
-        var matching = Enumerable.Range(0, elements.Count).Where(index => Matches(elements[index]));
+        var matching = candidates.Where(index => Matches(elements[index]));
         return number == 0 ? matching : matching.Skip(number - 1).Take(1);
     }
 

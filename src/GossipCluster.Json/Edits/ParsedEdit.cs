@@ -9,6 +9,8 @@ internal sealed class ParsedEdit : EditReader<JsonTokens>
 {
     public const int DepthMax = 128;
 
+    private static readonly JsonSerializerOptions Deep = new() { MaxDepth = DepthMax };
+
     private readonly List<EditStep> _steps = [];
     private readonly List<ArrangeEntry> _entries = [];
     private ArrangeEntry _entry;
@@ -20,6 +22,11 @@ internal sealed class ParsedEdit : EditReader<JsonTokens>
     {
         var json = new JsonTokens(Encoding.UTF8.GetBytes(edit), DepthMax);
         ReadParts(ref json);
+    }
+
+    public ParsedEdit(JsonObject edit)
+        : this(edit.ToJsonString(Deep))
+    {
     }
 
     public IReadOnlyList<EditStep> Steps => _steps;
@@ -60,8 +67,8 @@ internal sealed class ParsedEdit : EditReader<JsonTokens>
         _entries.Clear();
     }
 
-    protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast) =>
-        _steps.Add(new EditStep(part.Kind, _pointer, Value: null) { By = by, AtLeast = atLeast });
+    protected override void TakeIncrement(ref JsonTokens json, EditPart part, decimal by, decimal? atLeast, decimal? limit) =>
+        _steps.Add(new EditStep(part.Kind, _pointer, Value: null) { By = by, AtLeast = atLeast, Limit = limit });
 
     protected override void TakeEntryMember(ref JsonTokens json, EntryMembers member) => _entry = member switch
     {

@@ -20,13 +20,13 @@ internal readonly record struct Slot(JsonNode Parent, string? Name, int Index)
     }
 
     /// <summary>One slot for each token. The list ends early where the document has nothing to go on with.</summary>
-    public static List<Slot> Along(JsonNode? document, string[] tokens)
+    public static List<Slot> Along(JsonNode? document, string[] tokens, ElementIndex? index = null)
     {
         List<Slot> path = [];
         var parent = document;
         foreach (var token in tokens)
         {
-            if (In(parent, token) is not { } slot) break;
+            if (In(parent, token, index) is not { } slot) break;
 
             path.Add(slot);
             parent = slot.Value;
@@ -35,10 +35,10 @@ internal readonly record struct Slot(JsonNode Parent, string? Name, int Index)
         return path;
     }
 
-    public static bool TryFind(JsonObject? document, string pointer, out JsonNode? found)
+    public static bool TryFind(JsonObject? document, string pointer, out JsonNode? found, ElementIndex? index = null)
     {
         var tokens = JsonPointer.TokensOf(pointer);
-        var path = Along(document, tokens);
+        var path = Along(document, tokens, index);
         found = null;
         if (document is null || path.Count < tokens.Length || path is [.., { Exists: false }]) return false;
 
@@ -47,15 +47,18 @@ internal readonly record struct Slot(JsonNode Parent, string? Name, int Index)
     }
 
     /// <summary>The guard that a pointer leads to what it leads to now.</summary>
-    public static EditStep GuardOf(JsonObject? document, string pointer) => TryFind(document, pointer, out var found)
-        ? new EditStep(EditKind.Expect, pointer, found?.DeepClone())
-        : new EditStep(EditKind.ExpectMissing, pointer, Value: null);
+    public static EditStep GuardOf(JsonObject? document, string pointer, ElementIndex? index = null) =>
+        TryFind(document, pointer, out var found, index)
+            ? new EditStep(EditKind.Expect, pointer, found?.DeepClone())
+            : new EditStep(EditKind.ExpectMissing, pointer, Value: null);
 
-    private static Slot? In(JsonNode? parent, string token)
+    private static Slot? In(JsonNode? parent, string token, ElementIndex? index)
     {
         if (!ElementMatch.IsToken(token)) return parent is JsonObject ? new Slot(parent, JsonPointer.Unescape(token), Index: 0) : null;
 
-        var index = parent is JsonArray elements ? ElementMatch.Parse(token)?.IndexIn(elements) : null;
-        return index >= 0 ? new Slot(parent!, Name: null, index.Value) : null;
+        if (parent is not JsonArray elements || ElementMatch.Parse(token) is not { } match) return null;
+
+        var place = (index?.IndexesOf(match, elements) ?? match.IndexesIn(elements)).FirstOrDefault(-1);
+        return place >= 0 ? new Slot(elements, Name: null, place) : null;
     }
 }

@@ -21,6 +21,9 @@ internal sealed record Refusal(string Error, string Message)
         FollowsRefused.Error,
         "The change builds on a refused one, so it could land in somebody else's object. Repeat that one first, or make a new change.");
 
+    public static readonly Refusal LeftOut = new(
+        Problem.DocumentMismatch, "These steps have no place in the document. The rest of their change was resolved.");
+
     public static readonly Refusal Withdrawn = new("withdrawn", "The application has withdrawn the change.");
 
     public static Refusal DocumentTooLarge(string key) => new("document-too-large", $"The document '{key}' is too large for devices.");

@@ -43,6 +43,12 @@ internal sealed record Step(string Key, StepKind Kind, string? Json)
     /// <summary>The objects that the application has assigned, and of which the edit writes only the members that differ.</summary>
     public IReadOnlyList<string>? Assigned { get; init; }
 
+    /// <summary>The values that the edit removes, and of which its change stores a copy elsewhere.</summary>
+    public IReadOnlyList<string>? Moved { get; init; }
+
+    /// <summary>The assigned members whose guards may fail, if they have the assigned value already.</summary>
+    public IReadOnlyList<string>? Agreeing { get; init; }
+
     /// <summary>True for an edit that was made with an initial document, even if the device has left that out.</summary>
     public bool IsOrCreate { get; init; }
 

@@ -14,13 +14,15 @@ namespace GossipCluster.Offline.Queries;
 internal sealed class DeviceQueryRun(
     GuardedCopy copy, IBucketIndexes indexes, QueryExpressions query, QueryOptions options, bool showsPartial) : IQueryRun
 {
-    private readonly Search _search = query.Translate(used: []);
+    private readonly ResultCheck _check = new(query);
+
+    private Search Search => _check.Search;
 
     public async Task<QueryPage<JsonElement>> FetchAsync(IndexQuery page, CancellationToken cancel)
     {
-        var order = new ResultOrder(_search);
+        var order = new ResultOrder(Search);
         var (found, isPartial) = await RunAsync(search => search.Page(order, page.PageSize, page.After), cancel).ConfigureAwait(false);
-        return found with { IsPartial = isPartial };
+        return _check.Filter(found) with { IsPartial = isPartial };
     }
 
     public async Task<TNumber> TotalAsync<TNumber>(CancellationToken cancel)
@@ -31,7 +33,7 @@ internal sealed class DeviceQueryRun(
 
         TNumber TotalOf(BucketSearch search)
         {
-            if (_search.Sum is not { } pointer) return TNumber.CreateChecked(search.AllMatches().Count());
+            if (Search.Sum is not { } pointer) return TNumber.CreateChecked(search.AllMatches().Count());
 
             var sum = SumOf(search.AllMatches(), pointer);
             var text = FormattableString.Invariant($"{sum.Units}E-{sum.Places}");
@@ -42,7 +44,7 @@ internal sealed class DeviceQueryRun(
     private ExactNumber SumOf(IEnumerable<Candidate> matches, string pointer)
     {
         var member = new IndexedMember(pointer);
-        var ifMissing = Scalars.TextOf(_search.Defaults.GetValueOrDefault(pointer)).ToArray();
+        var ifMissing = Scalars.TextOf(Search.Defaults.GetValueOrDefault(pointer)).ToArray();
         var sum = default(ExactNumber);
         foreach (var match in matches)
         {
@@ -61,7 +63,7 @@ internal sealed class DeviceQueryRun(
 
     private (T, bool IsPartial) Run<T>(Func<BucketSearch, T> read, CancellationToken cancel)
     {
-        var filter = Clause.AllOf(_search.Where, _search.Scope).ToCondition();
+        var filter = Clause.AllOf(Search.Where, Search.Scope).ToCondition();
         var (result, stats, tooLarge) = copy.Use(rules =>
         {
             var search = new BucketSearch(rules, indexes, filter, cancel);

@@ -1,5 +1,6 @@
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules.Conflicts;
 using GossipCluster.Offline.Rules.Recovery;
 
 namespace GossipCluster.Offline.Rules;
@@ -50,12 +51,14 @@ internal sealed partial class BucketCopy
     }
 
     /// <summary>Replaces failed changes with one new change, in one write. Returns null if there are no steps for it.</summary>
+    /// <remarks>The parts that are <paramref name="left"/> stay as failed changes of their own.</remarks>
     /// <exception cref="GossipClusterException">The steps do not fit the documents that the device shows.</exception>
-    public Change? Resolve(IReadOnlyList<Change> failed, IReadOnlyList<Step> steps, DateTimeOffset now)
+    public Change? Resolve(IReadOnlyList<Change> failed, IReadOnlyList<Step> steps, DateTimeOffset now, IEnumerable<LeftPart>? left = null)
     {
+        var rests = new Remainders(Stored).Of(left ?? []);
         if (steps.All(step => step.OnlyDefaults))
         {
-            Dismiss(failed, isResolved: true);
+            Dismiss(failed, isResolved: true, rests);
             return null;
         }
 
@@ -63,7 +66,7 @@ internal sealed partial class BucketCopy
         if (failed is [{ IsParked: true } parked])
             attempt = attempt with { AtRestore = parked.AtRestore, MadeAt = parked.MadeAt, Behind = parked.Behind };
 
-        Enqueue(attempt, failed);
+        Enqueue(attempt, failed, rests);
         LastAttemptId = attempt.Id;
         return attempt;
     }
@@ -72,7 +75,7 @@ internal sealed partial class BucketCopy
     {
         if (!_outbox.Failed.TryGetValue(id, out var failed)) return false;
 
-        Dismiss([failed], isResolved: false);
+        Dismiss([failed], isResolved: false, rests: []);
         return true;
     }
 
@@ -83,12 +86,22 @@ internal sealed partial class BucketCopy
         Stored.Commit(write);
     }
 
-    private void Dismiss(IReadOnlyList<Change> failed, bool isResolved)
+    private void Dismiss(IReadOnlyList<Change> failed, bool isResolved, IReadOnlyList<Change> rests)
     {
         var write = new BucketWrite(State);
         RemoveFailed(failed, repeat: null, write);
         foreach (var change in isResolved ? failed : []) Stored.Reports.NoteRepeat(change.Id, write);
+        AddFailed(rests, LastId + 1, write);
         Stored.Commit(write);
+    }
+
+    private void AddFailed(IReadOnlyList<Change> rests, long firstId, BucketWrite write)
+    {
+        foreach (var rest in rests.Select((change, place) => change with { Id = firstId + place }))
+        {
+            write.Changes[rest.Id] = rest;
+            Stored.Reports.Add(rest, write);
+        }
     }
 
     /// <summary>Deletes failed changes. Their followers then build on the <paramref name="repeat"/>, if there is one.</summary>

@@ -191,10 +191,11 @@ internal sealed partial class BucketCopy
 
     private Change Enqueue(IReadOnlyList<Step> steps, DateTimeOffset now) => Enqueue(Draft(steps, now, replaced: []), replaced: []);
 
-    private Change Enqueue(Change change, IReadOnlyList<Change> replaced)
+    private Change Enqueue(Change change, IReadOnlyList<Change> replaced, IReadOnlyList<Change>? rests = null)
     {
         var write = new BucketWrite(State with { Start = Math.Max(State.Start, change.Start) }) { Changes = { [change.Id] = change } };
         RemoveFailed(replaced, change, write);
+        AddFailed(rests ?? [], change.Id + 1, write);
         Stored.Commit(write);
         Stored.Starts.NoteStored(change);
         _lastOfRun = change;

@@ -13,12 +13,16 @@ internal sealed class Origins(JsonObject? confirmed)
     private JsonObject? _document = confirmed;
 
     /// <summary>The objects, arrays and elements below the root that an edit works on.</summary>
-    public static IEnumerable<JsonNode> BasesOf(ParsedEdit edit, JsonObject? document) =>
-        from step in edit.Steps
-        from pointer in PointersOf(step)
-        from slot in Slot.Along(document, JsonPointer.TokensOf(pointer))
-        where slot.Value is JsonObject or JsonArray || slot is { IsElement: true, Value: not null }
-        select slot.Value!;
+    public static IEnumerable<JsonNode> BasesOf(ParsedEdit edit, JsonObject? document)
+    {
+        var index = new ElementIndex();
+        return
+            from step in edit.Steps
+            from pointer in PointersOf(step)
+            from slot in Slot.Along(document, JsonPointer.TokensOf(pointer), index)
+            where slot.Value is JsonObject or JsonArray || slot is { IsElement: true, Value: not null }
+            select slot.Value!;
+    }
 
     public IEnumerable<long> ChangesUnder(ParsedEdit edit) =>
         BasesOf(edit, _document).Where(_changeIds.ContainsKey).Select(node => _changeIds[node]);
@@ -28,9 +32,10 @@ internal sealed class Origins(JsonObject? confirmed)
     /// <param name="document">The document directly before it.</param>
     public IEnumerable<EditStep> GuardsAgainstTwins(ParsedEdit edit, JsonObject? document)
     {
+        var index = new ElementIndex();
         foreach (var tokens in edit.Steps.Where(step => step.IsWrite).SelectMany(PointersOf).Select(JsonPointer.TokensOf))
         {
-            foreach (var (level, slot) in Slot.Along(_document, tokens).Index())
+            foreach (var (level, slot) in Slot.Along(_document, tokens, index).Index())
             {
                 if (slot is not { IsElement: true, Value: JsonObject element } || !_changeIds.ContainsKey(element)) continue;
 
@@ -38,7 +43,7 @@ internal sealed class Origins(JsonObject? confirmed)
                 if (!Slot.TryFind(document, array, out var found) || found is not JsonArray elements) continue;
 
                 var match = ElementMatch.Parse(tokens[level])!;
-                var twin = new ElementMatch(match.Pattern, elements.Count(match.Matches) + 1);
+                var twin = new ElementMatch(match.Pattern, index.IndexesOf(new ElementMatch(match.Pattern), elements).Count() + 1);
                 yield return new EditStep(EditKind.ExpectMissing, twin.PointerIn(array), Value: null);
             }
         }

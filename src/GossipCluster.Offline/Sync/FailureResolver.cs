@@ -1,8 +1,6 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
-using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
 
@@ -11,25 +9,25 @@ namespace GossipCluster.Offline.Sync;
 /// <summary>Repeats parked changes, and calls the handlers of conflicts. The application hears only of the failures that stay.</summary>
 internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvider clock)
 {
-    private readonly ConcurrentDictionary<string, Func<DocumentConflict, List<Step>?>> _handlers = new(StringComparer.Ordinal);
+    private readonly ConflictHandlers _handlers = new();
 
     // A handler gets these changes again only with a further one, or after a handler is set.
     private readonly HashSet<long> _declined = [];
     private readonly SortedSet<long> _untold = [];
     private bool _hasNewHandler;
 
-    public bool HasHandler(string name) => _handlers.ContainsKey(name);
+    public bool HasHandler(string name) => !_handlers.IsEmpty && _handlers.For(name) is not null;
 
-    public void SetHandler(string name, Func<DocumentConflict, List<Step>?> handler)
+    public void SetHandler(ConflictHandler handler)
     {
-        _handlers[name] = handler;
+        _handlers.Set(handler);
         Volatile.Write(ref _hasNewHandler, true);
     }
 
     /// <summary>Takes the events of a reply, and returns those that need not wait for <see cref="Run"/>.</summary>
     public Received HoldBack(Received received)
     {
-        var mayPass = received.Failed.ToLookup(change => change.IsParked || !_handlers.IsEmpty);
+        var mayPass = received.Failed.ToLookup(change => change.IsParked || !_handlers.IsEmpty || MayAgree(change));
         _untold.UnionWith(mayPass[true].Select(change => change.Id));
         return received with { Failed = [.. mayPass[false]] };
     }
@@ -46,13 +44,32 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
             made.Add(copy.Use(rules => rules.RepeatParked(id, clock.GetUtcNow())));
         }
 
-        var groups = _handlers.IsEmpty ? [] : ResolveAll(made, cancel);
+        var lastId = copy.Use(rules => rules.LastId);
+        var mayResolve = !_handlers.IsEmpty || copy.Use(rules => rules.Failed.Any(MayAgree));
+        var groups = mayResolve ? ResolveAll(made, cancel) : [];
+        _untold.UnionWith(copy.Use(rules => FailedSince(lastId, rules).ConvertAll(change => change.Id)));
 
         List<long> due = cancel.IsCancellationRequested ? [] : [.. _untold.Except(groups.Where(group => group.MayGrow).SelectMany(IdsOf))];
         _untold.ExceptWith(due);
         var failed = copy.Use(rules => due.Select(rules.Stored.Outbox.Failed.GetValueOrDefault).OfType<Change>().ToList());
         return new Received([.. made.SelectMany(change => change?.ChangedKeys() ?? []).Distinct(StringComparer.Ordinal)], failed);
     }
+
+    /// <summary>Gives a parked change to its handler, if it does not fit. Returns null unless that has resolved it.</summary>
+    public Received? ResolveParked(long id)
+    {
+        var (group, lastId) = copy.Use(rules => (SearchOf(rules).GroupOfParked(id), rules.LastId));
+        if (group is null || copy.Use(_ => group.Conflicts()) is null or []) return null;
+
+        var made = Resolve(group);
+        return copy.Use(rules => group.IsStillFailed ? null : new Received(made?.ChangedKeys() ?? [], FailedSince(lastId, rules)));
+    }
+
+    /// <summary>The steps that results of handlers have left out.</summary>
+    private static List<Change> FailedSince(long id, BucketCopy rules) =>
+        rules.LastId == id ? [] : [.. rules.Failed.Where(change => change.Id > id)];
+
+    private static bool MayAgree(Change change) => change.Steps.Any(step => step.Agreeing is not null);
 
     private static IEnumerable<long> IdsOf(ConflictGroup group) => group.Changes.Concat(group.Rest).Select(change => change.Id);
 
@@ -71,12 +88,23 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
 
     private List<ConflictGroup> FindGroups(BucketCopy rules)
     {
-        var search = new ConflictSearch(rules.Stored, HasHandler);
+        var search = SearchOf(rules);
         search.CloseAbandoned();
+        search.ParkEarly();
         return search.Groups();
     }
 
+    private ConflictSearch SearchOf(BucketCopy rules) =>
+        new(rules.Stored, step => step.Agreeing is not null || _handlers.For(step) is not null);
+
     private Change? TryResolve(ConflictGroup group)
+    {
+        var made = Resolve(group);
+        if (copy.Use(_ => group.IsStillFailed)) _declined.UnionWith(IdsOf(group));
+        return made;
+    }
+
+    private Change? Resolve(ConflictGroup group)
     {
         // The application can write while a handler runs. That handler then gets the newer document.
         for (var attempt = 0; attempt < Change.AttemptsMax; attempt++)
@@ -89,19 +117,21 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
             if (isCurrent) break;
         }
 
-        if (copy.Use(_ => group.IsStillFailed)) _declined.UnionWith(IdsOf(group));
         return null;
     }
 
     /// <summary>Null unless each document gets a result. Handlers run without the lock of the file.</summary>
-    private List<Step>? Ask(List<DocumentConflict> conflicts)
+    private Resolution? Ask(List<DocumentConflict> conflicts)
     {
-        if (!conflicts.TrueForAll(conflict => HasHandler(conflict.Class))) return null;
+        var handlers = conflicts.ConvertAll(HandlerOf);
+        if (handlers.Contains(null)) return null;
 
         try
         {
-            var results = conflicts.ConvertAll(conflict => _handlers[conflict.Class](conflict));
-            return results.Contains(null) ? null : [.. results.SelectMany(steps => steps!)];
+            var results = conflicts.Zip(handlers, (conflict, handler) => handler!.Resolve(conflict)).ToList();
+            return results.Contains(null)
+                ? null
+                : new Resolution([.. results.SelectMany(one => one!.Steps)], [.. results.SelectMany(one => one!.Left)]);
         }
         catch (Exception failed)
         {
@@ -110,14 +140,18 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
         }
     }
 
-    private (bool IsCurrent, Change? Made) Store(BucketCopy rules, ConflictGroup group, List<DocumentConflict> conflicts, List<Step> steps)
+    /// <summary>Null unless all its writes have the same one.</summary>
+    private ConflictHandler? HandlerOf(DocumentConflict conflict) =>
+        conflict.Writes.Select(write => _handlers.For(write.Step)).Distinct().ToList() is [var only] ? only : null;
+
+    private (bool IsCurrent, Change? Made) Store(BucketCopy rules, ConflictGroup group, List<DocumentConflict> conflicts, Resolution result)
     {
         var isCurrent = group.IsStillFailed && conflicts.TrueForAll(one => JsonNode.DeepEquals(rules.ViewOf(one.Key), one.Present));
         if (!isCurrent) return (false, null);
 
         try
         {
-            return (true, rules.Resolve(group.Changes, [.. steps, .. group.StepsBeside(conflicts)], clock.GetUtcNow()));
+            return (true, rules.Resolve(group.Changes, [.. result.Steps, .. group.StepsBeside(conflicts)], clock.GetUtcNow(), result.Left));
         }
         catch (GossipClusterException refused)
         {

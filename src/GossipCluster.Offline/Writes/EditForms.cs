@@ -80,10 +80,11 @@ internal sealed class EditForms(string key, JsonObject? shown, IReadOnlyDictiona
     private List<string> AdaptGuards(List<EditStep> steps, Step defaults)
     {
         var draft = new DocumentDraft(shown);
-        var holding = steps.FindAll(step => step.IsGuard && draft.Holds(step));
+        var before = new ElementIndex();
+        var holding = steps.FindAll(step => step.IsGuard && draft.Holds(step, before));
         draft.Apply(defaults, checksGuards: false);
-
-        var broken = holding.FindAll(guard => !draft.Holds(guard));
+        var after = new ElementIndex();
+        var broken = holding.FindAll(guard => !draft.Holds(guard, after));
         steps.RemoveAll(broken.Contains);
         List<string> pointers = [.. broken.Select(guard => guard.Pointer).Distinct(StringComparer.Ordinal)];
         steps.AddRange(pointers.Select(pointer => Slot.GuardOf(draft.Document, pointer)));

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
@@ -22,7 +23,9 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     private Func<JsonObject?, Step[]>? FitToAny { get; init; }
 
     /// <inheritdoc cref="Step.Class"/>
-    public static string ClassOf<T>() => typeof(T).ToString();
+    public static string ClassOf<T>() => NameOf(typeof(T));
+
+    public static string NameOf(Type type) => type.ToString();
 
     public static TypedWrite Of(Step step) => new(step.Key, _ => [step]);
 
@@ -49,28 +52,39 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
 
         Step[] Fit(JsonObject? shown, bool isGuarded)
         {
-            var steps = Parse(typed.FitTo(shown ?? initial).Steps, initial);
-            if (typed.HasGuards) return StepsOf(steps, shown);
+            var performed = Perform(shown);
+            var edit = Parse(performed.Steps, initial);
+            if (performed.MustDecide) edit = [.. edit, Slot.GuardOf(shown, string.Empty)];
+            edit = [.. edit, .. performed.ForeignNames.Select(pointer => new EditStep(EditKind.ExpectPresent, pointer, Value: null))];
+            if (isGuarded && !typed.HasGuards)
+                edit = ValueGuards.AddTo(edit, shown, pointer => !performed.Computed.Contains(pointer, StringComparer.Ordinal));
 
-            var fitted = StepsOf(isGuarded ? ValueGuards.AddTo(steps, shown, _ => true) : steps, shown);
-            fitted[^1] = fitted[^1] with { Class = ClassOf<T>() };
+            var fitted = StepsOf(edit, shown, performed.Computed);
+            if (!typed.HasGuards) fitted[^1] = fitted[^1] with { Class = ClassOf<T>() };
             return fitted;
         }
 
-        Step[] RepairOf(JsonObject? shown) => typed.FitTo(shown ?? initial).Repair is { } repair
-            ? [.. StepsOf(Parse(repair, initial), shown).Select(step => step with { IsRepair = true, Class = ClassOf<T>() })]
+        FittedChange Perform(JsonObject? shown) => typed.Logic != ClassLogic.None && (shown ?? initial) is { } document
+            ? new PerformedChange(typed, document, steps => steps.FitTo(document)) { Route = EditRoute.Device }.Run()
+            : typed.FitTo(shown ?? initial);
+
+        Step[] RepairOf(JsonObject? shown) => Perform(shown).Repair is { } repair
+            ? [.. StepsOf(Parse(repair, initial), shown, computed: []).Select(step => step with { IsRepair = true, Class = ClassOf<T>() })]
             : [];
 
-        Step[] StepsOf(IReadOnlyList<EditStep> steps, JsonObject? shown)
+        Step[] StepsOf(IReadOnlyList<EditStep> steps, JsonObject? shown, IReadOnlyCollection<string> computed)
         {
-            // A rule for basic steps expects no default beside an increment or an append.
-            var basic = steps.Where(step => !step.IsMemberDefault || !steps.Any(write => write.IsWrite && write.Pointer == step.Pointer));
-            return new EditForms(key, shown, json.ConstantsOf(typeof(T))).StepsOf(steps, [.. basic], EditMode.Merge);
+            // A rule for basic steps expects no default beside an increment or an append, and no computed member.
+            var basic = steps
+                .Where(step => !step.IsMemberDefault || !steps.Any(write => write.IsWrite && write.Pointer == step.Pointer))
+                .Where(step => !step.IsWrite || !computed.Contains(step.Pointer, StringComparer.Ordinal));
+            return new EditForms(key, shown, ConstantsOf(typeof(T), json)).StepsOf(steps, [.. basic], EditMode.Merge);
         }
     }
 
     public static TypedWrite Edit<T>(
-        string bucket, string key, T? initial, Func<T, T> edit, EditMode mode, DocumentJson json, bool guardsValues = false)
+        string bucket, string key, T? initial, Func<T, T> edit, EditMode mode, DocumentJson json, bool guardsValues = false,
+        Func<bool>? hasOtherKeys = null)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(edit);
@@ -93,29 +107,40 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
 
             // The document may exist only through a waiting change, which can still be refused.
             var creation = shown is null || initial is null ? null : json.Write(initial);
-            var steps = Parse(difference.ForDevice(mode, StepForm.Current), creation);
-            var forms = new EditForms(key, shown, json.ConstantsOf(edited.GetType()));
+            var plan = difference.Plan(EditRoute.Device, StepForm.Current);
+            var steps = Parse(DocumentDifference.ForDevice(plan, mode), creation);
+            var forms = new EditForms(key, shown, ConstantsOf(edited.GetType(), json));
             if (!difference.IsChanged) return forms.DefaultsOf(steps);
 
             var basic = Parse(difference.ForDevice(mode, StepForm.Older), creation);
             var assigned = AssignedBy(steps);
             if (isGuarded && mode != EditMode.LaterWins)
             {
-                var checks = difference.Plan(EditRoute.Device, StepForm.Current).Checks;
-                var replaced = checks.Select(check => check.Place.Pointer).ToHashSet(StringComparer.Ordinal);
+                var replaced = plan.Checks.Select(check => check.Place.Pointer).ToHashSet(StringComparer.Ordinal);
                 steps = ValueGuards.AddTo(steps, shown, replaced.Contains);
                 basic = ValueGuards.AddTo(basic, shown, replaced.Contains);
             }
 
-            var fitted = forms.StepsOf(steps, basic, mode);
+            var moved = mode == EditMode.LaterWins ? [] : Moves.SourcesIn(steps, shown, hasOtherKeys?.Invoke() == true);
+            var fitted = forms.StepsOf(Moves.Guard(steps, moved, shown), Moves.Guard(basic, moved, shown), mode);
             var handled = mode == EditMode.IfUnchanged ? null : ClassOf<T>();
-            fitted[^1] = fitted[^1] with { Assigned = assigned is [] ? null : assigned, Class = handled };
+            fitted[^1] = fitted[^1] with
+            {
+                Assigned = assigned is [] ? null : assigned,
+                Moved = moved is [] ? null : moved,
+                Agreeing = plan.Agreeing is [] ? null : plan.Agreeing,
+                Class = handled,
+            };
             return fitted;
         }
     }
 
     public TypedWrite Recreating() =>
         this with { FitTo = shown => [.. (FitToAny ?? FitTo)(shown).Select(step => step with { Recreates = true })] };
+
+    /// <summary>A stored default can be the mark by which a class knows that it has converted a document.</summary>
+    private static IReadOnlyDictionary<string, JsonNode?> ConstantsOf(Type type, DocumentJson json) =>
+        json.ClassOf(type).MayConvertOnRead ? ReadOnlyDictionary<string, JsonNode?>.Empty : json.ConstantsOf(type);
 
     /// <summary>Outside elements, a difference guards a scalar if the object around it was assigned.</summary>
     private static string[] AssignedBy(IReadOnlyList<EditStep> steps)

@@ -2,7 +2,7 @@ namespace GossipCluster.Client.Tests.Documents;
 
 public sealed class DocumentChangeTests
 {
-    private const string Fitted = """{"increment":{"/stock":-1},"default":{"/stock":10}}""";
+    private const string Fitted = """{"increment":{"/stock":{"by":-1,"limit":-2147483648}},"default":{"/stock":10}}""";
 
     private static readonly string Done = ScriptedServer.Answer("204 No Content", "");
     private static readonly string Empty = ScriptedServer.Answer("200 OK", """{"value":{}}""");
@@ -12,19 +12,30 @@ public sealed class DocumentChangeTests
 
     [Fact]
     public async Task A_change_is_usually_one_request_that_needs_no_majority() => Assert.EndsWith(
-        """{"increment":{"/stock":-1},"expect_present":["/stock"],"local":true}""",
+        """{"increment":{"/stock":{"by":-1,"limit":-2147483648}},"expect_present":["/stock"],"local":true}""",
         Assert.Single(await RequestsOfAsync(SellAsync, Done)),
         StringComparison.Ordinal);
 
-    [Theory]
-    [InlineData(412, "local-guard-failed")]
-    [InlineData(400, "bad-operation")]
-    [InlineData(409, "older-nodes")]
-    public async Task A_fitted_change_needs_neither_a_majority_nor_new_nodes(int status, string title)
+    [Fact]
+    public async Task A_fitted_change_needs_no_majority()
     {
-        var requests = await RequestsOfAsync(SellAsync, Refusal(status, title), Empty, Done);
+        var requests = await RequestsOfAsync(SellAsync, Missing, Empty, Done);
 
         Assert.EndsWith(Fitted, requests[2], StringComparison.Ordinal);
+        Assert.DoesNotContain("decide", string.Concat(requests), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(400, "bad-operation")]
+    [InlineData(409, "older-nodes")]
+    public async Task Older_nodes_get_no_limit_and_still_older_ones_no_check(int status, string title)
+    {
+        var refused = Refusal(status, title);
+
+        var requests = await RequestsOfAsync(SellAsync, refused, refused, Empty, refused, Done);
+
+        Assert.EndsWith("""{"increment":{"/stock":-1},"expect_present":["/stock"],"local":true}""", requests[1], StringComparison.Ordinal);
+        Assert.EndsWith("""{"increment":{"/stock":-1},"default":{"/stock":10}}""", requests[4], StringComparison.Ordinal);
         Assert.DoesNotContain("decide", string.Concat(requests), StringComparison.Ordinal);
     }
 
@@ -58,11 +69,13 @@ public sealed class DocumentChangeTests
     {
         var requests = await RequestsOfAsync(
             documents => documents.UpdateAsync<Ticket>("b", "k", change => change.Set(one => one.Reply, new("a")), cancel: Cancel),
+            Empty,
             Refusal(413, "operation-too-large"),
             Done);
 
-        Assert.Contains("\"replace\":{\"/reply\"", requests[0], StringComparison.Ordinal);
-        Assert.Contains("\"set\":{\"/reply\"", requests[1], StringComparison.Ordinal);
+        Assert.Contains("\"replace\":{\"/reply\"", requests[1], StringComparison.Ordinal);
+        Assert.DoesNotContain("\"replace\"", requests[2], StringComparison.Ordinal);
+        Assert.Contains("\"/reply\":", requests[2], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -75,7 +75,7 @@ public sealed partial class DocumentTypeTests
         await client.Documents.With(Generated.Default)
             .EditAsync<Order>("b", "k", order => order.Days.Add(DayOfWeek.Sunday), cancel: Cancel);
 
-        Assert.EndsWith(""","append":{"/days":[0]}}""", server.Requests[1], StringComparison.Ordinal);
+        Assert.EndsWith("""{"append":{"/days":[0]}}""", server.Requests[1], StringComparison.Ordinal);
         Assert.Contains("Idempotency-Key", server.Requests[1], StringComparison.Ordinal);
         Assert.Equal(server.Requests[1], server.Requests[2]);
     }
@@ -140,7 +140,10 @@ public sealed partial class DocumentTypeTests
 
         Assert.False(isDone);
         const string operation =
-            """{"increment":{"/counts/tea":{"by":-2,"at_least":0}},"remove":["/day"],"expect_present":["/counts","/day"]}""";
+            """{"increment":{"/counts/tea":{"by":-2,"at_least":0,"limit":-2147483648}},"remove":["/day"],"""
+            + """
+            "expect_present":["/counts","/day"]}
+            """;
         Assert.Contains(operation, Assert.Single(server.Requests), StringComparison.Ordinal);
     }
 

@@ -76,6 +76,33 @@ public sealed class ElementWireTests
     }
 
     [Fact]
+    public void A_limit_and_a_receipt_travel_and_need_their_capability()
+    {
+        var limited = Adding(new DocumentStep.Increment(-2) { Limit = 0 });
+        var withReceipt = Adding(new DocumentStep.Increment(1)) with { Receipt = new byte[] { 0xAB, 0xCD } };
+
+        foreach (var edit in new[] { limited, withReceipt })
+        {
+            var reader = new WireReader(BytesOf(edit));
+            var read = Assert.IsType<EditDocument>(OperationWire.Read(ref reader));
+            Assert.Equal((Show.Hex(BytesOf(edit)), Capability.TypedEdits), (Show.Hex(BytesOf(read)), read.Needs));
+        }
+
+        Assert.Equal(BytesOf(Adding(new DocumentStep.Increment(-2))), BytesOf(((IEdit)limited).ForReceipt));
+        IEdit repeat = limited with { Receipt = withReceipt.Receipt };
+        Assert.Equal(BytesOf(((IEdit)withReceipt).ForReceipt), BytesOf(repeat.ForReceipt));
+
+        static EditDocument Adding(DocumentStep increment) => new(new DocumentStep.Enter([new MemberStep("n"u8.ToArray(), increment)]));
+
+        static byte[] BytesOf(Operation operation)
+        {
+            var writer = new WireWriter();
+            OperationWire.Write(writer, operation);
+            return writer.ToArray();
+        }
+    }
+
+    [Fact]
     public void A_delta_whose_receipt_has_no_attempt_is_still_read()
     {
         var copies = Started();

@@ -12,7 +12,7 @@ public sealed class EditStepsTests
     [InlineData("""{"append":{"/t":1}}""", "'/t' needs an array of the elements to append.")]
     [InlineData("""{"increment":{"/n":{}}}""", "'by' is missing in an increment.")]
     [InlineData("""{"increment":{"/n":{"by":"1"}}}""", "'/n' needs a 64-bit integer as its increment.")]
-    [InlineData("""{"increment":{"/n":{"by":1,"x":2}}}""", "'x' is unknown. An increment can have by and at_least.")]
+    [InlineData("""{"increment":{"/n":{"by":1,"x":2}}}""", "'x' is unknown. An increment can have by, at_least and limit.")]
     public void An_error_names_the_malformed_part(string edit, string message) =>
         Assert.Equal(message, Assert.Throws<JsonException>(() => Read(edit)).Message);
 

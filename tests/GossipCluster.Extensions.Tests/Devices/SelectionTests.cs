@@ -107,7 +107,7 @@ public sealed class SelectionTests : EndpointTest
     {
         await StartAsync();
         var read = OfflineAccess.Read;
-        var ranks = Enumerable.Range(0, 1000).ToList();
+        var ranks = Enumerable.Range(1, 1000).ToList();
         string[] names = ["ann", "bob"];
 
         await AssertUnavailableAsync(

@@ -19,6 +19,7 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
     // The values that earlier changes of the transaction have stored, and the places whose new value only the node knows.
     private readonly Dictionary<string, JsonNode?> _earlier = new(StringComparer.Ordinal);
     private readonly List<string> _changed = [];
+    private readonly HashSet<string> _foreignNames = new(StringComparer.Ordinal);
     private bool _replacesNull;
 
     /// <summary>Puts the defaults into the repair too. The steps are then the same before and after they have run.</summary>
@@ -29,6 +30,7 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
         if (stored is null) return new FittedChange(Repair: null, change.Plain(replaces));
         if (json.PreservesReferences) StoredReferences.RequireNone(stored);
 
+        _foreignNames.Clear();
         var guards = change.Steps.Where(step => step.Kind == EditKind.Expect).ToList();
         var failing = guards.FindAll(guard => !Holds(guard));
         var writes = change.Steps.Where(step => step.Kind != EditKind.Expect).ToList();
@@ -45,11 +47,14 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
         // A change that is going to fail leaves the document alone.
         var isTooLow = FailBounds(steps, writes);
         var repair = AddFixes(steps, mayRepair: !isTooLow && failing.TrueForAll(guard => IsChanged(guard.Target)));
+        string[] computed = [.. writes.Where(write => write.IsComputed).Select(write => Find(write.Target, isFixing: false).Pointer)];
         Remember(writes);
         return new FittedChange(repair, steps)
         {
             RestsOnValues = restsOnValues || isTooLow || repair is not null,
             ReplacesNull = _replacesNull,
+            ForeignNames = [.. _foreignNames],
+            Computed = computed,
         };
     }
 
@@ -161,6 +166,8 @@ internal sealed class ChangeFitter(JsonObject? stored, DocumentJson json)
 
         var parent = Enter(Find(member.Parent, isFixing), isFixing);
         var place = member.Match is null ? MemberIn(parent, member) : ElementIn(parent, member);
+        var isForeign = member.Stored is not null && place.Pointer != DocumentMember.PointerTo(parent.Pointer, member.Name!);
+        if (isForeign && isFixing) _foreignNames.Add(place.Pointer);
         if (_earlier.TryGetValue(place.Pointer, out var value)) place = place with { Exists = true, Node = value };
         return _fixes.TryGetValue(place.Pointer, out var fix) ? place.With(fix.Value) : place;
     }

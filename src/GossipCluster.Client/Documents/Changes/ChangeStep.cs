@@ -10,6 +10,9 @@ namespace GossipCluster.Client;
 /// <param name="Value">The value that is set, added or expected.</param>
 internal sealed record ChangeStep(EditKind Kind, DocumentMember Target, JsonNode? Value = null)
 {
+    /// <summary>For a set, the object that the application has given.</summary>
+    public object? Given { get; init; }
+
     public decimal By { get; init; }
 
     public decimal? AtLeast { get; init; }
@@ -21,6 +24,9 @@ internal sealed record ChangeStep(EditKind Kind, DocumentMember Target, JsonNode
     public DocumentMember? Neighbour { get; init; }
 
     public bool IsAfter { get; init; }
+
+    /// <summary>True for a step that the class has added, to store a computed member.</summary>
+    public bool IsComputed { get; init; }
 
     public bool IsGuard => Kind == EditKind.Expect || AtLeast is not null;
 
@@ -42,6 +48,7 @@ internal sealed record ChangeStep(EditKind Kind, DocumentMember Target, JsonNode
                 break;
             case EditKind.Increment:
                 steps.Increment(pointer, By, AtLeast);
+                if (StoredNumbers.LimitOf(Target.Contract, By) is { } last) steps.Limit(pointer, last);
                 break;
             case EditKind.Append:
                 steps.Append(pointer, Value);

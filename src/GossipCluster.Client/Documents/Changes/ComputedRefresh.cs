@@ -1,19 +1,16 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization.Metadata;
 using GossipCluster.Client.Differences;
 using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
 
 /// <summary>Stores the computed members of a document again after a change. A node cannot compute them, but queries use them.</summary>
-/// <remarks>The change stays a write of its own, so concurrent increments still have no conflict.</remarks>
+/// <remarks>This is for increments and appends in plain buckets. They stay writes of their own, so they have no conflicts.</remarks>
 internal sealed class ComputedRefresh(IGossipCluster client, DataKey key, TypedChange change)
 {
     // A concurrent change is followed by its own refresh, so few attempts are enough.
     private const int AttemptsMax = 3;
-
-    private IEnumerable<DocumentMember> Owners => change.Steps.Where(step => step.Kind != EditKind.Expect).SelectMany(OwnersOf);
 
     /// <summary>Returns the answer to the change. If that has the document, its value and ETag include the refresh.</summary>
     public async Task<Written<JsonElement>> AfterAsync(Task<Written<JsonElement>> changing, WriteOptions options, CancellationToken cancel)
@@ -27,19 +24,10 @@ internal sealed class ComputedRefresh(IGossipCluster client, DataKey key, TypedC
         return tagBefore == changed.ETag ? changed with { Value = refreshed.Value, ETag = refreshed.ETag } : changed;
     }
 
-    public Task AfterTransactionAsync(CancellationToken cancel) => RunAsync(new ReadOptions { Decides = true }, WriteOptions.None, cancel);
-
-    private static IEnumerable<DocumentMember> OwnersOf(ChangeStep step)
-    {
-        for (var owner = step.Target.Parent; owner is not null; owner = owner.Parent) yield return owner;
-    }
-
     /// <summary>Returns null if nothing was written.</summary>
     private async Task<(string? TagBefore, Written<JsonElement> Refreshed)?> RunAsync(
         ReadOptions reading, WriteOptions writing, CancellationToken cancel)
     {
-        if (!Owners.Any(owner => HasComputed(owner.Contract))) return null;
-
         for (var attempt = 1; attempt <= AttemptsMax; attempt++)
         {
             try
@@ -59,18 +47,10 @@ internal sealed class ComputedRefresh(IGossipCluster client, DataKey key, TypedC
         return null;
     }
 
-    private bool HasComputed(JsonTypeInfo contract)
-    {
-        if (contract.Kind != JsonTypeInfoKind.Object) return false;
-
-        var subclasses = contract.PolymorphismOptions?.DerivedTypes.Select(derived => derived.DerivedType) ?? [];
-        return subclasses.Prepend(contract.Type).Any(type => change.Json.ClassOf(type).Recomputed.Length > 0);
-    }
-
     private DocumentSteps StepsFor(JsonElement stored)
     {
         var json = change.Json;
-        var contract = Owners.Last().Contract;
+        var contract = change.Root.Contract;
         var document = json.Read(JsonObject.Create(stored), contract.Type);
         var read = new Snapshot(json.Write(document, contract, string.Empty)!.ToElement(), document, ClassShape.Of(json, contract));
         var plan = new DocumentDifference(stored, read, read).Plan(EditRoute.Refresh, StepForm.Current);

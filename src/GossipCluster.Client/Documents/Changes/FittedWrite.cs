@@ -11,6 +11,10 @@ namespace GossipCluster.Client;
 internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempotencyKey)
 {
     private const int FitsMax = 10;
+
+    // With the pauses, that is about a minute of conflicts.
+    private const int PerformancesMax = 1000;
+    private const int PauseMillisecondsMax = 100;
     private const string IdReused = "idempotency-key-reused";
 
     private GossipClusterException? _unknownOutcome;
@@ -22,7 +26,16 @@ internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempo
     /// <summary>After an unknown outcome, all attempts have the same key. So at most one takes effect.</summary>
     protected Guid? Id => idempotencyKey ?? _unknownOutcome?.IdempotencyKey;
 
+    /// <summary>True once a write has failed in a decision. A plain read could then return the outdated document again.</summary>
+    protected bool HasLostDecision { get; private set; }
+
     protected abstract bool NeedsRead { get; }
+
+    /// <summary>True if its reads decide.</summary>
+    protected abstract bool ReadsLatest { get; }
+
+    /// <summary>The key on which the writes of this client take turns after a conflict.</summary>
+    protected abstract DataKey Turn { get; }
 
     public async Task<TResult> RunAsync(CancellationToken cancel)
     {
@@ -46,19 +59,21 @@ internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempo
         }
     }
 
+    protected static JsonObject? DocumentIn(JsonElement? read) =>
+        read is { ValueKind: JsonValueKind.Object } document ? JsonObject.Create(document) : null;
+
     protected abstract Task<TResult> SendOptimisticAsync(CancellationToken cancel);
 
     protected abstract Task<IReadOnlyList<FittedChange>> FitAsync(StepForm form, CancellationToken cancel);
 
     protected abstract Task<TResult> SendFittedAsync(IReadOnlyList<FittedChange> changes, CancellationToken cancel);
 
-    /// <summary>Null if the document is missing, or the application may only write. Its steps then stay plain.</summary>
-    protected async Task<JsonObject?> ReadAsync(DataKey key, ReadOptions options, CancellationToken cancel)
+    /// <summary>The document can be missing. Null if the application may only write, so that its steps stay plain.</summary>
+    protected async Task<JsonElement?> ReadAsync(DataKey key, ReadOptions options, CancellationToken cancel)
     {
         try
         {
-            var read = await client.ReadJsonAsync(key, options, cancel);
-            return read.Value.ValueKind == JsonValueKind.Object ? JsonObject.Create(read.Value) : null;
+            return (await client.ReadJsonAsync(key, options, cancel)).Value;
         }
         catch (GossipClusterException refused) when (refused.Status == HttpStatusCode.Forbidden)
         {
@@ -82,12 +97,23 @@ internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempo
             if (failed.MayHaveBeenApplied) _unknownOutcome = failed;
         }
 
+        using var turn = new EditTurn(client, Turn);
         var changes = await FitAsync(form, cancel);
         for (var fits = 1; ; fits++)
         {
             try
             {
                 return await SendFittedAsync(changes, cancel);
+            }
+            catch (GossipClusterException failed) when (IsOutdated(failed, changes) && fits < PerformancesMax)
+            {
+                var hasReadLatest = ReadsLatest;
+                HasLostDecision |= failed.Title == Problem.GuardFailed;
+                await turn.TakeAsync(cancel);
+                await Task.Delay(Random.Shared.Next(Math.Min(fits * fits, PauseMillisecondsMax)), cancel);
+                var sent = changes;
+                changes = await FitAsync(form, cancel);
+                if (hasReadLatest && sent.Zip(changes, AreSame).All(isSame => isSame)) throw;
             }
             catch (GossipClusterException failed) when (
                 MayContinue(failed) && !failed.MayHaveBeenApplied && fits < FitsMax && changes.Any(change => change.RestsOnValues))
@@ -98,6 +124,11 @@ internal abstract class FittedWrite<TResult>(IGossipCluster client, Guid? idempo
             }
         }
     }
+
+    /// <summary>True if the steps were right for the document that was read, so that another write must have changed it.</summary>
+    private static bool IsOutdated(GossipClusterException failed, IReadOnlyList<FittedChange> changes) =>
+        failed is { Title: Problem.GuardFailed or Problem.LocalGuardFailed, MayHaveBeenApplied: false }
+        && changes.Any(change => change.NeedsDocument) && !changes.Any(change => change.IsGoingToFail);
 
     /// <summary>True if other steps could succeed. Nothing was written by the attempt that got this answer.</summary>
     /// <remarks>A node checks the bound of an increment last, so a sold-out stock needs no second look.</remarks>

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client;
 
@@ -55,6 +56,17 @@ internal static class ClassReflection
         const int loadAndReturnBytesMax = 6;
         if (!IsComplete || getter.GetMethodBody()?.GetILAsByteArray() is not { } code) return false;
         return code.Length <= loadAndReturnBytesMax ? code[0] != loadThis : !code.Contains(loadThis);
+    }
+
+    /// <summary>In a positional record, the compiler puts a mark on the parameter. That may be the one of a base record.</summary>
+    public static bool HasMark(JsonPropertyInfo property, Type mark)
+    {
+        if (property.AssociatedParameter?.AttributeProvider?.IsDefined(mark, inherit: true) == true) return true;
+        if (property.AttributeProvider is not MemberInfo member) return false;
+
+        return Attribute.IsDefined(member, mark) || property.DeclaringType.GetConstructors(Own)
+            .SelectMany(constructor => constructor.GetParameters())
+            .Any(parameter => parameter.Name == member.Name && parameter.IsDefined(mark));
     }
 
     public static FieldInfo? BackingFieldOf(PropertyInfo property) =>

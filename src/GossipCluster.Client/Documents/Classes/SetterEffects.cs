@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
@@ -18,16 +17,17 @@ internal sealed class SetterEffects
     public static void Undo(JsonTypeInfo contract, StoredClass stored)
     {
         if (contract.Type.IsValueType && ClassReflection.IsOfFramework(contract.Type)) return;
-        if (!Array.Exists(stored.Members, HasLogic)) return;
+        if (!Array.Exists(stored.Members, member => member.HasSetterLogic)) return;
 
         // A property without a getter exists to change other members, as a former name does.
-        if (stored.Contract.Properties.Any(property => property is { Get: null, Set: not null })) return;
+        var hasFormerName = stored.Contract.Properties.Any(property => property is { Get: null, Set: not null });
 
         var effects = new SetterEffects();
         foreach (var property in contract.Properties)
         {
             if (property.Set is not { } setter) continue;
             if (stored.Find(property.Name) is not { IsParameter: false } member) continue;
+            if (hasFormerName && (member.IsCollection || !member.HasSetterLogic)) continue;
 
             if (member is { IsCollection: true, IsComputed: false })
             {
@@ -39,15 +39,12 @@ internal sealed class SetterEffects
             if (property.Get is null) continue;
 
             // Such a property may copy its object, so a comparison says nothing.
-            if (HasLogic(member) && !ClassReflection.IsScalar(property.PropertyType)) continue;
+            if (member.HasSetterLogic && !ClassReflection.IsScalar(property.PropertyType)) continue;
             property.Set = (owner, value) => effects.Assign(owner, new Assignment(member, setter, value));
         }
 
         contract.OnDeserialized = effects.Settle + contract.OnDeserialized;
     }
-
-    private static bool HasLogic(StoredMember member) => member.Property.AttributeProvider is PropertyInfo { SetMethod: { } setter }
-        && !setter.IsDefined(typeof(CompilerGeneratedAttribute));
 
     private void Assign(object owner, Assignment assignment)
     {
@@ -58,12 +55,12 @@ internal sealed class SetterEffects
     /// <summary>The value is a <see cref="JsonElement"/> if the <see cref="MemberReader"/> fills the collection.</summary>
     private void AssignCollection(object owner, StoredMember member, MemberReader reader, Action<object, object?> setter, object? value)
     {
-        if (value is JsonElement || HasLogic(member)) setter(owner, value);
+        if (value is JsonElement || member.HasSetterLogic) setter(owner, value);
         else Assign(owner, new Assignment(member, setter, value));
 
         if ((value is JsonElement ? member.Holder(owner) : value) is not { } collection) return;
 
-        _collections.GetOrAdd(owner, static _ => []).Add(new(member, reader, collection) { MayBeNormalized = HasLogic(member) });
+        _collections.GetOrAdd(owner, static _ => []).Add(new(member, reader, collection) { MayBeNormalized = member.HasSetterLogic });
     }
 
     private void Settle(object owner)

@@ -44,6 +44,10 @@ internal sealed class StoredClass
     /// <summary>Members whose stored values the constructor would change.</summary>
     public StoredMember[] Converted => field ??= Array.FindAll(Members, ConvertedArguments.IsConverted);
 
+    /// <summary>True if a read can give other values than the stored ones, by a callback or under a former name.</summary>
+    public bool MayConvertOnRead =>
+        Contract.OnDeserialized is not null || Contract.Properties.Any(property => property is { Get: null, Set: not null });
+
     /// <summary>The only cure for a type that the application cannot change.</summary>
     public string ConverterCure => $"{Contract.Type.Name} needs a converter. Give the member a [JsonConverter], or use another type.";
 

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -72,6 +73,9 @@ internal sealed class StoredMember
     public bool HasUnreadableElements => Access is MemberAccess.Field or MemberAccess.View
         && Contract.ElementType is { IsAbstract: true } element
         && Contract.Options.GetTypeInfo(element) is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null, CreateObject: null };
+
+    public bool HasSetterLogic =>
+        Property.AttributeProvider is PropertyInfo { SetMethod: { } setter } && !setter.IsDefined(typeof(CompilerGeneratedAttribute));
 
     public bool IsParameter => Property.AssociatedParameter is not null && Owner.BetterConstructor is null;
 

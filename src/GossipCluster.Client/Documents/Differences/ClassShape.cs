@@ -22,6 +22,8 @@ internal sealed class ClassShape
             .ToDictionary(property => property.Name, property => new MemberShape(this, property), StringComparer.Ordinal);
         IsWhole = contract.Type.IsDefined(typeof(WholeAttribute), inherit: true)
             || contract.Type.IsDefined(typeof(ComplexTypeAttribute), inherit: true);
+        IsWholeIfAssigned = json.KeepsRecordsWhole && IsClass && (contract.Type.IsValueType
+            || ClassReflection.InterfacesOf(contract.Type).Any(one => ClassReflection.DefinitionOf(one) == typeof(IEquatable<>)));
         HasComputed = _members.Values.Any(member => member.IsComputed);
         Discriminator = IsClass ? json.DiscriminatorOf(contract.Type) : null;
         Key = FindKey();
@@ -35,6 +37,9 @@ internal sealed class ClassShape
     public bool IsClass => Contract.Kind == JsonTypeInfoKind.Object;
 
     public bool IsWhole { get; }
+
+    /// <summary>True for a record or struct, if the application wants these whole.</summary>
+    public bool IsWholeIfAssigned { get; }
 
     public bool HasComputed { get; }
 
@@ -50,6 +55,10 @@ internal sealed class ClassShape
         Known.GetOrAdd(contract, static (given, json) => new ClassShape(json, given), json);
 
     public MemberShape? Member(string name) => _members.GetValueOrDefault(name);
+
+    /// <summary>True if a property takes the value of a stored name, even if the class does not write it.</summary>
+    public bool Reads(string name) => IsClass && Contract.Properties.Any(property =>
+        property is not { Get: null, Set: null } && Json.ClassOf(Contract.Type).Names.Equals(property.Name, name));
 
     /// <summary>The shape with which a value of this declared type is written.</summary>
     public ClassShape For(object? value)

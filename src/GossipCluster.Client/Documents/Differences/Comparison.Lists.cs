@@ -82,7 +82,7 @@ internal sealed partial class Comparison
         else if (!IsOlder && !place.Value.IsSame(before.Json)) MaintainInside(place, before, storesDefaults: false);
 
         var added = after.Elements[before.Elements.Length..];
-        foreach (var element in added) plan.Append(place, element.Json);
+        foreach (var element in added) plan.Append(place, element);
         if (HasElementSteps(after)) CheckAdded(place, added, after.IsSet);
     }
 

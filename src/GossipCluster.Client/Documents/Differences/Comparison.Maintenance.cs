@@ -66,7 +66,11 @@ internal sealed partial class Comparison
         if (value.Kind == JsonValueKind.Object)
         {
             var members = new StoredMembers(place.Value, value);
-            foreach (var (name, member) in value.Members) MaintainMember(place, members, name, member, storesDefaults);
+            foreach (var (name, member) in value.Members)
+            {
+                MaintainMember(place, members, name, member, storesDefaults);
+                if (Completes) NoteSpelling(place, members, name, member);
+            }
         }
         else if (value.Kind == JsonValueKind.Array && HasElementSteps(value) && (Completes || HasComputed(value)))
         {

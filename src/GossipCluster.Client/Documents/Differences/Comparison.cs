@@ -61,7 +61,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
 
     private void CompareObjects(Place place, Snapshot before, Snapshot after)
     {
-        if (Replacements.IsReplaced(before, after, place.IsRoot))
+        if (Replacements.IsReplaced(before, after, place.IsRoot) || plan.Values.IsMoved(place, before, after))
         {
             var isOtherKind = Replacements.IsOtherKind(before, after);
             var decides = !IsOlder && !isOtherKind && RewritesList(before, after);
@@ -120,9 +120,16 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
             if (old.IsSame(value)) MaintainMember(place, stored, name, old, storesDefaults: true);
             else if (value.IsComputed && !IsOlder) SetComputed(stored.PlaceOf(name, place), value);
             else CompareValues(stored.PlaceOf(name, place), old, value);
+
+            if (Completes || !old.IsSame(value)) NoteSpelling(place, stored, name, value);
         }
 
         return stored;
+    }
+
+    private void NoteSpelling(Place owner, StoredMembers stored, string name, Snapshot value)
+    {
+        if (value.Member is not null && stored.Find(name).Name != name) plan.ForeignNames.Add(stored.PlaceOf(name, owner));
     }
 
     /// <summary>Only a check of the whole default tells whether its entries are not stored yet, or were removed meanwhile.</summary>
@@ -144,7 +151,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     /// <summary>Another client may add the same container meanwhile. Members that are left empty must not replace its values.</summary>
     private void AddObject(Place place, Snapshot added)
     {
-        var isContainer = Replacements.IsContainer(added, place.Name);
+        var isContainer = Replacements.IsContainer(added, place.Name) && !plan.Values.IsMoved(place, Snapshot.Missing, added);
         plan.Check(place, CheckKind.Value, isForDevices: !isContainer && !place.IsInNewContainer);
         if (!isContainer && !IsOlder)
         {
@@ -170,7 +177,8 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
     private bool TryAddToNull(Place place, Snapshot before, Snapshot after)
     {
         var isStoredNull = place.Value.ValueKind == JsonValueKind.Null && before.IsNothing && after.Member is not null;
-        if (!isStoredNull || after.IsNothing || route != EditRoute.Direct || IsOlder) return false;
+        var merges = route == EditRoute.Direct || (route == EditRoute.Device && after.IsSum);
+        if (!isStoredNull || after.IsNothing || !merges || IsOlder) return false;
 
         if (after.IsSum && Sums.AmountOf(place with { Value = default }, before, after) is { } amount)
         {
@@ -183,7 +191,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
 
         plan.Check(place, CheckKind.Deciding);
         plan.DefaultOverNull(place, "[]");
-        foreach (var element in after.Elements) plan.Append(place, element.Json);
+        foreach (var element in after.Elements) plan.Append(place, element);
         return true;
     }
 
@@ -212,27 +220,20 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
         var readsDefault = place.Value.IsMissing() && !before.IsNothing;
         var isGuarded = ((place.IsGuarded && !readsDefault) || after.IsSum) && !after.IsComputed && !before.IsComputed;
         plan.Check(place, decides ? CheckKind.Deciding : CheckKind.Value, isForDevices: decides || isGuarded);
+        if (after.Member?.Agrees == true && !after.IsSum) plan.Agreeing.Add(place.Pointer);
         if (isRemoved) plan.Remove(place);
         else WriteWhole(place, before, after);
     }
 
     private void WriteWhole(Place place, Snapshot before, Snapshot after)
     {
-        var value = StoredValues.KeepIn(place, before, after);
+        var value = plan.Values.KeepIn(place, before, after);
 
         // Writes that decide are never concurrent, and an object in an element is always whole.
         var canMix = value is JsonObject && route == EditRoute.Direct && !place.IsInElement && (after.IsSingle || after.IsWhole);
         var fits = place.Value.Text().Length + after.Json.Text().Length <= WholeBytesMax;
         if (canMix && fits && !IsOlder) plan.Replace(place, value);
-        else if (place.IsRoot) SetMembers(place, (JsonObject)value!);
+        else if (place.IsRoot) plan.SetMembers(place, (JsonObject)value!, onlyChanged: false);
         else plan.Set(place, value);
-    }
-
-    /// <summary>A set of the root would be a put, which also creates a document that was deleted.</summary>
-    private void SetMembers(Place root, JsonObject document)
-    {
-        foreach (var old in root.Value.EnumerateObject().Where(member => !document.ContainsKey(member.Name)))
-            plan.Remove(root.Member(old.Name, old.Value));
-        foreach (var (name, value) in document) plan.Set(root.Member(name, value: default), value);
     }
 }

@@ -6,7 +6,7 @@ using GossipCluster.Json.Edits;
 namespace GossipCluster.Client.Differences;
 
 /// <summary>The steps and checks that a comparison has found. It can take back the latest, to write a list whole instead.</summary>
-internal sealed class EditPlan(Place root)
+internal sealed class EditPlan(Place root, StoredValues values)
 {
     // A node takes 100,000 names and 8 MiB in an operation. The rest is for values and guards.
     private const int NamesMax = 30_000;
@@ -17,6 +17,20 @@ internal sealed class EditPlan(Place root)
     private Totals _totals;
 
     public Place Root => root;
+
+    public StoredValues Values => values;
+
+    /// <summary>True if the steps convert the document, so that they must not merge with their like.</summary>
+    public bool IsRewrite { get; init; }
+
+    /// <summary>The pointers of the computed members that it stores.</summary>
+    public HashSet<string> Computed => field ??= new(StringComparer.Ordinal);
+
+    /// <summary>The assigned members that have <see cref="AgreesIfEqualAttribute"/>.</summary>
+    public List<string> Agreeing { get; } = [];
+
+    /// <summary>The changed members that are stored under another spelling than that of their class.</summary>
+    public List<Place> ForeignNames { get; } = [];
 
     public IReadOnlyList<Check> Checks => _checks;
 
@@ -55,13 +69,18 @@ internal sealed class EditPlan(Place root)
         return Default(place, JsonElement.Parse(json));
     }
 
-    public void SetComputed(Place place, JsonElement value) => Add(place.Pointer, steps => steps.Set(place.Pointer, value.ToNode()));
+    public void SetComputed(Place place, JsonElement value)
+    {
+        Computed.Add(place.Pointer);
+        Add(place.Pointer, steps => steps.Set(place.Pointer, value.ToNode()));
+    }
 
     public void Increment(Place place, decimal amount) =>
         Add(place.Pointer, steps => steps.Increment(place.Pointer, amount, atLeast: null));
 
-    public void Append(Place place, JsonElement element)
+    public void Append(Place place, Snapshot added)
     {
+        var element = values.OfNew(added);
         _totals.Appends++;
         _totals.Names++;
         _steps.Add(steps => steps.Append(place.Pointer, element.ToNode()));
@@ -80,8 +99,21 @@ internal sealed class EditPlan(Place root)
     public void Move(Place list, ElementMatch element, Anchor? after, Anchor? before) =>
         Overwrite($"/{element}/{after?.Element}/{before?.Element}", steps => steps.Move(list.Pointer, element, after, before));
 
-    public void Insert(Place list, JsonElement element, Anchor? after, Anchor? before) =>
+    public void Insert(Place list, Snapshot added, Anchor? after, Anchor? before)
+    {
+        var element = values.OfNew(added);
         Overwrite($"/{after?.Element}/{before?.Element}", steps => steps.Insert(list.Pointer, element.ToNode(), after, before));
+    }
+
+    /// <summary>A set of the root would be a put, which also creates a document that was deleted.</summary>
+    public void SetMembers(Place top, JsonObject document, bool onlyChanged)
+    {
+        foreach (var old in top.Value.EnumerateObject().Where(member => !document.ContainsKey(member.Name)))
+            Remove(top.Member(old.Name, old.Value));
+
+        foreach (var (name, value) in document.Where(one => !onlyChanged || !top.Value.Member(one.Key).IsSame(one.Value.ToElement())))
+            Set(top.Member(name, value: default), value);
+    }
 
     public void GoBackTo(Totals earlier)
     {

@@ -51,7 +51,7 @@ internal sealed class ListEdit(EditPlan plan, Place list, ElementOrigins origins
     {
         if (after.IsSet)
         {
-            foreach (var element in pairs.Added) plan.Append(list, element.Json);
+            foreach (var element in pairs.Added) plan.Append(list, element);
             return;
         }
 
@@ -64,14 +64,14 @@ internal sealed class ListEdit(EditPlan plan, Place list, ElementOrigins origins
             {
                 var behind = index == start ? AnchorAt(start - 1) : null;
                 var ahead = index == start ? AnchorAt(end) : null;
-                if (places[index] == Sequences.None) plan.Insert(list, after.Elements[index].Json, behind, ahead);
+                if (places[index] == Sequences.None) plan.Insert(list, after.Elements[index], behind, ahead);
                 else plan.Move(list, NameToTake(places[index]).Match, behind, ahead);
             }
 
             start = end + 1;
         }
 
-        foreach (var element in after.Elements[firstAppended..]) plan.Append(list, element.Json);
+        foreach (var element in after.Elements[firstAppended..]) plan.Append(list, element);
 
         Anchor AnchorAt(int index) => new(index < 0 || index == firstAppended ? null : NameOf(places[index]).Match);
     }

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -20,6 +19,7 @@ internal sealed class MemberShape
         _property = property;
         IsSum = Has(typeof(SumAttribute));
         IsWhole = Has(typeof(WholeAttribute));
+        Agrees = Has(typeof(AgreesIfEqualAttribute));
         IsComputed = owner.Json.IsComputed(owner.Contract, property);
     }
 
@@ -28,6 +28,8 @@ internal sealed class MemberShape
     public bool IsSum { get; }
 
     public bool IsWhole { get; }
+
+    public bool Agrees { get; }
 
     /// <summary>True if the class writes the member, but never reads it back.</summary>
     public bool IsComputed { get; }
@@ -51,16 +53,5 @@ internal sealed class MemberShape
     public bool IsCalled(string name) => name.Equals(Name, StringComparison.OrdinalIgnoreCase)
         || name.Equals((_property.AttributeProvider as MemberInfo)?.Name, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>In a positional record, the compiler puts a mark on the parameter. That may be the one of a base record.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "The generated contract keeps the constructor that it calls.")]
-    public bool Has(Type mark)
-    {
-        if (_property.AssociatedParameter?.AttributeProvider?.IsDefined(mark, inherit: true) == true) return true;
-        if (_property.AttributeProvider is not MemberInfo member) return false;
-
-        const BindingFlags all = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-        return Attribute.IsDefined(member, mark) || _property.DeclaringType.GetConstructors(all)
-            .SelectMany(constructor => constructor.GetParameters())
-            .Any(parameter => parameter.Name == member.Name && parameter.IsDefined(mark));
-    }
+    public bool Has(Type mark) => ClassReflection.HasMark(_property, mark);
 }

@@ -7,7 +7,11 @@ internal static class Replacements
 {
     /// <summary>The root of a record is assigned by every edit, so there only its kind and its mark count.</summary>
     public static bool IsReplaced(Snapshot before, Snapshot after, bool isRoot) =>
-        after.IsWhole || IsOtherKind(before, after) || (!isRoot && HasOnlyNewValues(before, after, countMin: 2));
+        after.IsWhole || IsOtherKind(before, after) || (!isRoot && (IsWhollyNew(before, after) || IsAssignedRecord(before, after)));
+
+    /// <summary><c>with</c> and <c>new</c> look alike, so only an object that shares no value with the old one counts as another.</summary>
+    public static bool IsWhollyNew(Snapshot before, Snapshot after) =>
+        before.Kind == JsonValueKind.Object && HasOnlyNewValues(before, after, countMin: 2);
 
     public static bool IsOtherKind(Snapshot before, Snapshot after)
     {
@@ -30,6 +34,9 @@ internal static class Replacements
         bool IsNeutral(Snapshot part) => part.IsNothing || part.IsComputed || part.Member?.IsConstantDefault(part.Json) == true
             || (!part.Parts.Any() && (part.Kind is JsonValueKind.Object or JsonValueKind.Array || part.Json.ToString() == name));
     }
+
+    private static bool IsAssignedRecord(Snapshot before, Snapshot after) =>
+        after.Shape?.IsWholeIfAssigned == true && after.IsAssignedOver(before);
 
     private static bool HasOnlyNewValues(Snapshot before, Snapshot after, int countMin)
     {

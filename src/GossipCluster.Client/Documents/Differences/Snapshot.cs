@@ -25,6 +25,8 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
 
     public ClassShape? Shape { get; } = declared?.For(instance);
 
+    public ClassShape? Declared => declared;
+
     /// <summary>The member of a class that has this value.</summary>
     public MemberShape? Member => member;
 
@@ -70,6 +72,15 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
     };
 
     public Snapshot this[string name] => Members.GetValueOrDefault(name, Missing);
+
+    /// <summary>A stored document as its class reads it.</summary>
+    public static Snapshot Read(JsonNode document, ClassShape declared)
+    {
+        var json = declared.Json;
+        var value = json.Read(document, declared.Contract.Type);
+        var written = json.Write(value, json.ContractFor(value, declared.Contract), pointer: string.Empty);
+        return new Snapshot(written.ToElement(), value, declared);
+    }
 
     /// <summary>Notes all instances now, before a callback changes them.</summary>
     public void Freeze()

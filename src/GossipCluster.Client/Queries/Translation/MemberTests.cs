@@ -10,6 +10,8 @@ internal sealed class MemberTests(QueryMember member)
 {
     private readonly StoredForm _form = StoredForm.Of(member);
 
+    private bool IsExactText => member.Type == typeof(string) && _form.IsVerbatim && !member.Subject.IgnoresCase;
+
     public Clause IsNull()
     {
         var isNull = Clause.OneOf(member.Subject, _form.Null);
@@ -24,6 +26,8 @@ internal sealed class MemberTests(QueryMember member)
 
         RequireComparable();
         if (value is double.NaN or float.NaN || (value is string text && !HasCaseOfMember(text))) return Clause.False;
+
+        if (value is string exact && IsExactText) return TextsLikeTimes.EqualTo(member.Subject, exact);
 
         var (json, error) = Nearest(value);
         if (error != 0) return Clause.False;
@@ -48,6 +52,8 @@ internal sealed class MemberTests(QueryMember member)
     public Clause StartsWith(string prefix)
     {
         RequireVerbatim();
+        if (IsExactText) return TextsLikeTimes.StartsWith(member.Subject, prefix);
+
         return HasCaseOfMember(prefix) ? new Clause.Prefix(member.Subject, prefix) : Clause.False;
     }
 

@@ -18,7 +18,7 @@ internal sealed partial class PredicateReader(QueryMember root, List<QueryMember
     {
         var members = new Dictionary<string, DocumentMember>(StringComparer.Ordinal);
         var all = Clause.True;
-        foreach (var predicate in predicates)
+        foreach (var predicate in predicates.Select(InvariantCase.In))
         {
             var reader = new PredicateReader(QueryMember.DocumentOf(predicate, json), used) { Members = members };
             all = reader.Both(all, predicate.Body);

@@ -130,7 +130,8 @@ internal sealed record QueryMember(DocumentMember Place, string Source, Paramete
         var owner = access.Expression!.Type;
         var source = $"{Receiver}.{access.Member.Name}";
         if (access.Member.Name == "Value" && owner != Plain(owner)) return this with { Source = source };
-        if (Place.Property(owner, access.Member.Name) is { } found) return this with { Place = found, Source = source };
+        if (Place.Property(owner, access.Member.Name) is { } found)
+            return this with { Place = Untranslatable.IfTimeless(found), Source = source };
 
         throw Untranslatable.Because(access, Place.Contract.Kind == JsonTypeInfoKind.None
             ? $"{Source} is stored as one value, so compare all of it, for example with a range. {Untranslatable.ComputeIt}"

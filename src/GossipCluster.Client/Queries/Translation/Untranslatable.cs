@@ -5,5 +5,11 @@ internal static class Untranslatable
 {
     public const string ComputeIt = "Store the result in a property of the class, which can be a computed one, and use that.";
 
+    /// <summary>Returns the member, unless its getter reads the clock.</summary>
+    public static DocumentMember IfTimeless(DocumentMember member) => member.Stored is { } stored && ClockReads.AreIn(stored)
+        ? throw Because(
+            stored, "It reads the clock, so its stored value goes stale. Compare the time itself, as in x.Ends < DateTimeOffset.UtcNow.")
+        : member;
+
     public static NotSupportedException Because(object part, string cure) => new($"A query or index cannot use '{part}'. {cure}");
 }

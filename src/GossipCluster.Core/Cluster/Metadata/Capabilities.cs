@@ -11,6 +11,9 @@ public enum Capability : byte
 {
     /// <summary>Reads an edit that asks for the first primary.</summary>
     FirstPrimary = 44,
+
+    /// <summary>Reads the limit of an increment, an edit with its own receipt, and a unique index with defaults.</summary>
+    TypedEdits = 45,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -27,7 +30,7 @@ public readonly record struct Capabilities(ulong Bits)
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
         "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections", "consumer-groups",
-        "bitmaps", "key-events", "name-feeds", "first-primary",
+        "bitmaps", "key-events", "name-feeds", "first-primary", "typed-edits",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -78,11 +78,17 @@ public static class BatchRunner
     {
         if (bucket.Context.Id is not { } id || batch.OnlyReads || !bucket.Rules.FindsReceipts) return null;
 
-        // The time until a given moment differs in each attempt.
-        var changes = new AtomicBatch(batch.Type!.Value, [.. batch.Steps.Select(step => step with { TimeToLive = null })]);
+        var changes = new AtomicBatch(batch.Type!.Value, [.. batch.Steps.Select(ForReceipt)]);
         var receipt = new Operation.Conditional(Inner: null) { ReceiptFor = changes };
         return await bucket.Run(DataType.Flag, KeyOf(bucket, id, ReceiptName), receipt, bucket.Context with { TimeToLive = null });
     }
+
+    /// <summary>The time until a given moment differs in each attempt.</summary>
+    private static BatchStep ForReceipt(BatchStep step) => step with
+    {
+        TimeToLive = null,
+        Operation = step.Operation.Inner is IEdit edit ? step.Operation with { Inner = edit.ForReceiptOfBatch } : step.Operation,
+    };
 
     private static async Sliced<OperationError?> Apply(BucketDraft bucket, DataType type, Key key, BatchStep step)
     {

@@ -14,4 +14,7 @@ public interface IEdit
 
     /// <summary>What a retry must have in common with the first attempt: see <see cref="WriteReceipt"/>.</summary>
     Operation ForReceipt { get; }
+
+    /// <summary>The same for a step of a batch, whose guards always decide.</summary>
+    Operation ForReceiptOfBatch { get; }
 }

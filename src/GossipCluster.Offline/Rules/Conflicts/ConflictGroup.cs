@@ -20,7 +20,8 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
 
     public bool IsStillFailed => changes.All(change => stored.Outbox.Failed.ContainsKey(change.Id));
 
-    private IEnumerable<Step> Steps => changes.SelectMany(change => change.Steps);
+    private IEnumerable<Step> Steps => changes.SelectMany(change => change.Steps)
+        .Select(step => step.Agreeing is null ? step : Agreements.In(stored.ViewOf(step.Key), step));
 
     /// <summary>The documents that need a handler; null if one of them cannot be given to any.</summary>
     public List<DocumentConflict>? Conflicts()
@@ -29,7 +30,8 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         foreach (var steps in Steps.GroupBy(step => step.Key, StringComparer.Ordinal))
         {
             if (Fit(steps) && !IsOvertaken(steps.Key)) continue;
-            if (TakesGoneElement(steps.Key) || ConflictOf(steps.Key, [.. steps]) is not { } conflict) return null;
+            if (TakesGoneElement(steps.Key) || MovesOutdatedValue(steps.Key)) return null;
+            if (ConflictOf(steps.Key, [.. steps]) is not { } conflict) return null;
             conflicts.Add(conflict);
         }
 
@@ -70,7 +72,7 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         [.. AppliedAfter(change, key).SelectMany(later => later.StepsOn(key)).Where(step => !step.IsRepair).SelectMany(AssignedBy)];
 
     private bool IsOvertaken(string key) =>
-        changes.Any(change => change.StepsOn(key).Any(step => new RefusedWrite(step, OverwrittenAfter(change, key)).IsOvertaken));
+        changes.Any(change => change.StepsOn(key).Any(step => new RefusedWrite(change, step, OverwrittenAfter(change, key)).IsOvertaken));
 
     /// <summary>Only one device takes an element. The other steps of a change that takes one must not take effect without it.</summary>
     private bool TakesGoneElement(string key)
@@ -88,23 +90,40 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         return false;
     }
 
+    /// <summary>A merge would store the copy that the device has made, and so undo what somebody else has done to the value.</summary>
+    private bool MovesOutdatedValue(string key)
+    {
+        var draft = new DocumentDraft(stored.ViewOf(key)?.DeepClone().AsObject());
+        foreach (var step in Steps.Where(step => step.Key == key && !step.OnlyDefaults))
+        {
+            var moved = step.Moved ?? [];
+            var guards = PartsOf(step).Where(part => part.Kind == EditKind.Expect && moved.Contains(part.Pointer, StringComparer.Ordinal));
+            if (!guards.All(guard => draft.Holds(guard))) return true;
+
+            draft.Apply(step, checksGuards: false);
+        }
+
+        return false;
+    }
+
     private IEnumerable<RefusedWrite> WritesOf(Change change, string key) =>
         from entry in change.StepsOn(key).Index()
         where !entry.Item.OnlyDefaults && entry.Item.Kind != StepKind.Number
         let before = entry.Item.Kind == StepKind.Put
             ? StartDocuments.Replay(stored.Starts.Of(stored.Outbox.Failed[change.Id], key), change.StepsOn(key).Take(entry.Index))
             : null
-        select new RefusedWrite(entry.Item, OverwrittenAfter(change, key), before);
+        select new RefusedWrite(change, entry.Item, OverwrittenAfter(change, key), before);
 
     private DocumentConflict? ConflictOf(string key, List<Step> steps)
     {
         var writes = steps.FindAll(step => !step.OnlyDefaults && step.Kind != StepKind.Number);
-        if (writes is not [{ Class: { } name } opening, ..] || writes.Exists(step => step.Class != name)) return null;
+        if (writes is not [var opening, ..] || writes.Exists(step => step.Class is null)) return null;
         if (stored.ViewOf(key) is not { } present || stored.Confirmed.Find(key) is { IsTooLarge: true }) return null;
 
         var first = stored.Outbox.Failed[changes.First(change => change.StepsOn(key).Any()).Id];
         var initial = opening.Kind == StepKind.Edit ? opening.ParseEdit().Initial : null;
-        if ((stored.Starts.Of(first, key) ?? initial) is not { } before) return null;
+        var known = first.Starts is null ? StartDocuments.Expected(present, first.StepsOn(key)) : stored.Starts.Of(first, key);
+        if ((known ?? initial) is not { } before) return null;
 
         // Later changes of the device that were applied belong to all versions, or choosing one would undo them.
         var later = AppliedAfter(first, key).ToList();
@@ -113,6 +132,6 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         var mine = StartDocuments.Replay(Copy(before), own.SelectMany(change => change.StepsOn(key)));
         if (start is null || mine is null) return null;
 
-        return new DocumentConflict(key, name, start, mine, Copy(present), [.. changes.SelectMany(change => WritesOf(change, key))]);
+        return new DocumentConflict(key, start, mine, Copy(present), [.. changes.SelectMany(change => WritesOf(change, key))]);
     }
 }

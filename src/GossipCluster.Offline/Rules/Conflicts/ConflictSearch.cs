@@ -4,7 +4,7 @@ using GossipCluster.Offline.Protocol;
 namespace GossipCluster.Offline.Rules.Conflicts;
 
 /// <summary>Finds the refused changes that handlers of some classes can resolve (docs/design.md#0097).</summary>
-internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> hasHandler)
+internal sealed class ConflictSearch(StoredBucket stored, Predicate<Step> hasHandler)
 {
     // The new change also has the results of the handlers, their guards and its identities.
     private const int GroupStepsMax = 400;
@@ -26,6 +26,27 @@ internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> has
 
         stored.Commit(write);
     }
+
+    /// <summary>After a restore, an element that a change lacks may only be not yet back. Such a change waits for it.</summary>
+    public void ParkEarly()
+    {
+        var write = new BucketWrite(stored.State);
+        var early = stored.Outbox.Failed.Values.Where(change => change is { AtRestore: AtRestore.Waiting, Attempts: 0, Follows: [] });
+        foreach (var change in early.Where(IsConflict).Where(change => HandledKeysOf(change).Any(key => LacksPlace(change, key))))
+        {
+            write.Changes[change.Id] = change with { IsParked = true };
+            stored.Reports.Add(change with { IsParked = true }, write);
+        }
+
+        stored.Commit(write);
+    }
+
+    /// <summary>The group of a parked change that the application no longer wants to wait; null if no handler can resolve it.</summary>
+    public ConflictGroup? GroupOfParked(long id) =>
+        stored.Outbox.Failed.GetValueOrDefault(id) is { IsParked: true } parked
+        && !stored.LacksBase(parked) && MayResolve(parked) && HandledKeysOf(parked).Any()
+            ? new ConflictGroup(stored, [parked], new(() => AppliedFrom(id)))
+            : null;
 
     /// <summary>Changes are in one group if they write the same document of such a class, or if one builds on the other.</summary>
     public List<ConflictGroup> Groups()
@@ -85,12 +106,20 @@ internal sealed class ConflictSearch(StoredBucket stored, Func<string, bool> has
     }
 
     private IEnumerable<string> HandledKeysOf(Change change) =>
-        change.Steps.Where(step => step.Class is { } name && hasHandler(name)).Select(step => step.Key);
+        change.Steps.Where(step => hasHandler(step)).Select(step => step.Key);
 
-    private bool IsConflict(Change change)
+    private bool LacksPlace(Change change, string key)
     {
-        if (change is not { Refusal.Error: var error, Starts: not null, IsParked: false, HasLostBase: false }) return false;
-        if (change.Attempts >= Change.AttemptsMax) return false;
+        var draft = new DocumentDraft(stored.ViewOf(key)?.DeepClone().AsObject());
+        return change.StepsOn(key).Any(step => draft.Apply(step, checksGuards: false) is { Error: Problem.DocumentMismatch });
+    }
+
+    private bool IsConflict(Change change) =>
+        change is { Starts: not null, IsParked: false, Attempts: < Change.AttemptsMax } && MayResolve(change);
+
+    private bool MayResolve(Change change)
+    {
+        if (change is not { Refusal.Error: var error, HasLostBase: false }) return false;
 
         // A guard of the application, such as a least stock, decides about its whole transaction. No handler overrules it.
         if (change.Steps.Any(step => step is { Kind: StepKind.Edit, OnlyDefaults: false, Class: null })) return false;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Conflicts;
@@ -19,6 +20,23 @@ internal sealed class StartDocuments(Outbox outbox)
     {
         var draft = new DocumentDraft(document);
         foreach (var step in steps.Where(step => !step.OnlyDefaults)) draft.Apply(step, checksGuards: false);
+        return draft.Document;
+    }
+
+    /// <summary>A start for a change that was applied once, and has lost its own: the present document, as its guards expect it.</summary>
+    public static JsonObject? Expected(JsonObject present, IEnumerable<Step> steps)
+    {
+        var draft = new DocumentDraft(present.DeepClone().AsObject());
+        foreach (var step in steps.Where(step => step.Kind == StepKind.Edit).Reverse())
+        {
+            foreach (var guard in step.ParseEdit().Steps.Where(part => part.Kind is EditKind.Expect or EditKind.ExpectMissing))
+            {
+                var undo = guard with { Kind = guard.Kind == EditKind.Expect ? EditKind.Set : EditKind.Remove };
+                var isCreation = undo is { Kind: EditKind.Remove, Pointer: [] };
+                if (!isCreation) draft.Apply(Step.Edit(step.Key, EditStep.JsonOf([undo])), checksGuards: false);
+            }
+        }
+
         return draft.Document;
     }
 

@@ -24,9 +24,9 @@ public sealed class ComparisonTests
     }
 
     [Fact]
-    public void A_replacement_keeps_what_was_left_alone_unless_it_has_another_kind()
+    public void A_replacement_keeps_what_was_left_alone_unless_it_is_another_object()
     {
-        Assert.Equal("replace:{/price:{amount:2,currency:JPY,x:9}}", Steps(Euros, job => job.Price = new(2, "JPY")));
+        Assert.Equal("replace:{/price:{amount:2,currency:JPY}}", Steps(Euros, job => job.Price = new(2, "JPY")));
         Assert.Equal(
             "replace:{/size:{Width:0.123456789012,height:2}}",
             Steps("{'size':{'Width':0.123456789012,'height':1}}", job => job.Size = job.Size! with { Height = 2 }));
@@ -76,9 +76,9 @@ public sealed class ComparisonTests
     }
 
     [Fact]
-    public void A_sum_that_no_increment_gives_is_assigned()
+    public void A_sum_is_assigned_only_if_no_increment_gives_it()
     {
-        Assert.Equal("set:{/hours:1},expect:{/hours:null}", Uploaded("{'hours':null}", job => job.Hours = 1));
+        Assert.Equal("default:{/hours:0},increment:{/hours:1}", Uploaded("{'hours':null}", job => job.Hours = 1));
         Assert.Equal("set:{/hours:79228162514264337593543950335}", Steps("{'hours':1}", job => job.Hours = decimal.MaxValue));
     }
 
@@ -100,7 +100,7 @@ public sealed class ComparisonTests
             "set:{/discount/value:90},expect:{/discount/value:10,/discount/kind:fixed}",
             Uploaded(Ten, job => job.Discount = new Fixed(90)));
         Assert.Equal(
-            "set:{/price:{amount:2,currency:JPY,x:9}},expect:{/price:{amount:1,currency:EUR,x:9}}",
+            "set:{/price:{amount:2,currency:JPY}},expect:{/price:{amount:1,currency:EUR,x:9}}",
             Uploaded(Euros, job => job.Price = new(2, "JPY")));
     }
 
@@ -160,7 +160,7 @@ public sealed class ComparisonTests
     [Fact]
     public void A_sum_that_is_no_number_is_refused()
     {
-        var refused = Assert.Throws<InvalidOperationException>(() => Sent("{}", job => job.Time = TimeSpan.FromHours(1)));
+        var refused = Assert.Throws<InvalidOperationException>(() => Sent("{}", job => job.Time = DateTime.UnixEpoch));
 
         Assert.StartsWith("/time has [Sum]", refused.Message, StringComparison.Ordinal);
     }

@@ -49,7 +49,7 @@ internal static partial class Jobs
         public decimal? Hours { get; set; }
 
         [Sum]
-        public TimeSpan? Time { get; set; }
+        public DateTime? Time { get; set; }
 
         [Sum]
         public Dictionary<string, int>? Votes { get; set; }

@@ -47,6 +47,9 @@ public sealed class ElementTests(RedisNode node)
     [InlineData("{'expect_missing':['/l/~=2'],'set':{'/a':1},'local':true}", "412 local-guard-failed", "exists")]
     [InlineData("{'expect_present':['/x'],'set':{'/a':1},'local':true,'first_primary':true}", "412 local-guard-failed", "is missing")]
     [InlineData("{'set':{'/a':1},'first_primary':1}", "400 bad-operation", "first_primary")]
+    [InlineData("{'set':{'/a':1},'receipt':{}}", "400 bad-operation", "receipt takes 32 hexadecimal digits")]
+    [InlineData("{'increment':{'/n':{'by':1,'limit':'x'}}}", "400 bad-operation", "an increment is a number")]
+    [InlineData("{'increment':{'/n':{'by':-1,'limit':0}}}", "400 counter-overflow", "beyond its limit of 0")]
     public async Task An_edit_that_does_not_fit_says_why_and_changes_nothing(string edit, string problem, string cause)
     {
         await _document.PutAsync(Json(Start));

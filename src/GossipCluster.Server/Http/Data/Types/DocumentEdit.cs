@@ -1,10 +1,11 @@
 using System.Buffers;
 using System.Diagnostics;
 using System.Text.Json;
-using GossipCluster.Json.Edits;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Documents.Data;
+using GossipCluster.Json.Edits;
+using GossipCluster.Node.Http.Messages;
 
 namespace GossipCluster.Node.Http.Data.Types;
 
@@ -20,6 +21,7 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
     private Placement _entry = EmptyEntry;
     private bool _isLocal;
     private bool _wantsFirstPrimary;
+    private ReadOnlyMemory<byte> _receipt;
 
     public Operation Read(ref OperationParser parser)
     {
@@ -27,7 +29,13 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         ReadParts(ref parser);
         if (!parser.HasFailed && _steps.Sort() is { } overlap) parser.Fail(overlap);
         if (parser.HasFailed) return Operation.Delete.Instance;
-        return new EditDocument(_steps.Root()) { Expect = _expected, IsLocal = _isLocal, WantsFirstPrimary = _wantsFirstPrimary };
+        return new EditDocument(_steps.Root())
+        {
+            Expect = _expected,
+            IsLocal = _isLocal,
+            WantsFirstPrimary = _wantsFirstPrimary,
+            Receipt = _receipt,
+        };
     }
 
     protected override void TakeRoot() => _place = SentPointer.Root;
@@ -38,13 +46,14 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
     {
         if (part.Kind == EditKind.Local) _isLocal = true;
         else if (part.Kind == EditKind.FirstPrimary) _wantsFirstPrimary = true;
+        else if (part.Kind == EditKind.Receipt) _receipt = ReadHash(ref json, DocumentRefusals.BadReceipt);
         else if (part.Kind == EditKind.Arrange) AddPlacements(ref json);
         else if (EditGrammar.IsGuard(part.Kind)) _expected.Add(ReadGuard(ref json, part.Kind));
         else Add(ref json, ReadStep(ref json, part.Kind, _place.Names.Length));
     }
 
-    protected override void TakeIncrement(ref OperationParser json, EditPart part, decimal by, decimal? atLeast) =>
-        Add(ref json, new DocumentStep.Increment(by) { AtLeast = atLeast });
+    protected override void TakeIncrement(ref OperationParser json, EditPart part, decimal by, decimal? atLeast, decimal? limit) =>
+        Add(ref json, new DocumentStep.Increment(by) { AtLeast = atLeast, Limit = limit });
 
     protected override void TakeEntryMember(ref OperationParser json, EntryMembers member) => _entry = member switch
     {
@@ -97,12 +106,12 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         return elements;
     }
 
-    private static ReadOnlyMemory<byte> ReadHash(ref OperationParser parser)
+    private static ReadOnlyMemory<byte> ReadHash(ref OperationParser parser, Refusal otherwise)
     {
         var hash = new byte[Expectation.HashBytes];
         var digits = parser.Token == JsonTokenType.String ? parser.Text().Span : default;
         var isHash = digits.Length == 2 * hash.Length && Convert.FromHexString(digits, hash, out _, out _) == OperationStatus.Done;
-        if (!isHash) parser.Fail(DocumentRefusals.BadHash);
+        if (!isHash) parser.Fail(otherwise);
         return hash;
     }
 
@@ -114,7 +123,8 @@ internal sealed class DocumentEdit : EditReader<OperationParser>
         EditKind.Expect => new Expectation(_place.Names, DocumentValues.ReadText(ref parser, _place.Names.Length)),
         EditKind.ExpectMissing => new Expectation(_place.Names, Json: default),
         EditKind.ExpectPresent => new Expectation(_place.Names, Json: default) { Kind = ExpectationKind.Presence },
-        EditKind.ExpectHash => new Expectation(_place.Names, ReadHash(ref parser)) { Kind = ExpectationKind.Hash },
+        EditKind.ExpectHash =>
+            new Expectation(_place.Names, ReadHash(ref parser, DocumentRefusals.BadHash)) { Kind = ExpectationKind.Hash },
         _ => throw new UnreachableException($"No guard for {kind}."),
     };
 

@@ -20,6 +20,8 @@ internal static class DocumentRefusals
 
     public static Refusal BadHash { get; } = BadEdit($"expect_hash takes {2 * EditGrammar.HashBytes} hexadecimal digits for each pointer");
 
+    public static Refusal BadReceipt { get; } = BadEdit($"receipt takes {2 * EditGrammar.HashBytes} hexadecimal digits");
+
     public static Refusal NoMember { get; } =
         new(400, "bad-pointer", "The empty pointer names the whole document. Name a member, such as \"/views\".");
 

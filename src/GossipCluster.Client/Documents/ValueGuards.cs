@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using GossipCluster.Client.Differences;
 using GossipCluster.Json.Edits;
 
-namespace GossipCluster.Offline.Writes;
+namespace GossipCluster.Client;
 
 /// <summary>With a handler of conflicts, the later upload must not win. So each assignment expects the value that it replaces.</summary>
 internal static class ValueGuards
@@ -17,7 +17,8 @@ internal static class ValueGuards
 
         var pointers = edit.Where(Overwrites).Select(step => step.Pointer).Where(one => isAssigned(one) && !guarded.Contains(one)).ToList();
         if (pointers.Count > Check.CountMax) pointers = [string.Empty];
-        return [.. edit, .. pointers.Select(pointer => Slot.GuardOf(shown, pointer))];
+        var index = new ElementIndex();
+        return [.. edit, .. pointers.Select(pointer => Slot.GuardOf(shown, pointer, index))];
     }
 
     private static bool Overwrites(EditStep step) => step.Kind == EditKind.Set

@@ -1,0 +1,55 @@
+using System.Text;
+using System.Text.Json;
+using GossipCluster.Client.Differences;
+using GossipCluster.Json.Conditions;
+
+namespace GossipCluster.Client.Queries;
+
+/// <summary>Leaves out the results that meet a condition as they are stored, but not as their class reads them.</summary>
+/// <remarks>A stored computed member can be stale, a name can have another case, and a read can convert a value.</remarks>
+internal sealed class ResultCheck
+{
+    private readonly QueryExpressions _query;
+    private readonly bool _checksAll;
+    private readonly IndexedMember[] _tested;
+
+    /// <exception cref="NotSupportedException">A part of the query cannot be translated. The message has the cure.</exception>
+    public ResultCheck(QueryExpressions query)
+    {
+        _query = query;
+        Search = query.Translate(Used);
+        _checksAll = Used.Exists(MayReadOtherwise);
+        _tested = [.. Used.Select(member => member.Indexed.Pointer).Distinct(StringComparer.Ordinal).Select(one => new IndexedMember(one))];
+    }
+
+    public Search Search { get; }
+
+    /// <summary>The members that the query tests or sorts by.</summary>
+    public List<QueryMember> Used { get; } = [];
+
+    public QueryPage<JsonElement> Filter(QueryPage<JsonElement> page) =>
+        Search.Where.IsTrue ? page : page with { Results = [.. page.Results.Where(Holds)] };
+
+    private static bool MayReadOtherwise(QueryMember member) =>
+        member.Place.Owners.Prepend(member.Place).Any(place =>
+            place.Stored is { IsComputed: true } or { HasSetterLogic: true } or { Owner.MayConvertOnRead: true })
+        || (member.Collection is { } collection && MayReadOtherwise(collection));
+
+    private bool Holds(Found<JsonElement> found)
+    {
+        if (!_checksAll && !LacksTestedName(found.Value)) return true;
+
+        // The caller reports a document that does not fit the class.
+        var json = _query.Json;
+        var read = ClassSamples.OrNull(() => Snapshot.Read(found.Value.ToNode()!, ClassShape.Of(json, json.ContractOf(_query.Class))));
+        return read is null || Search.Where.ToCondition().Holds(Encoding.UTF8.GetBytes(found.Key), read.Json.Text().ToArray());
+    }
+
+    private bool LacksTestedName(JsonElement document)
+    {
+        // Most conditions test members of the root, which need no copy of the text.
+        return Array.Exists(_tested, member => member.Names is [var name]
+            ? !document.TryGetProperty(name, out _)
+            : member.TextsIn(document.Text().ToArray()).Exists(text => text.IsEmpty));
+    }
+}

@@ -1,0 +1,37 @@
+using GossipCluster.Json.Edits;
+using GossipCluster.Offline.Protocol;
+
+namespace GossipCluster.Offline.Rules.Conflicts;
+
+/// <summary>Makes failed changes of the steps that the result of a handler lacks, so that no work vanishes.</summary>
+internal sealed class Remainders(StoredBucket stored)
+{
+    /// <summary>One for each change that has such parts. They have no places in the outbox yet.</summary>
+    public List<Change> Of(IEnumerable<LeftPart> left) =>
+        [.. left.GroupBy(part => part.Write.Change.Id).OrderBy(parts => parts.Key).Select(RemainderOf)];
+
+    private static Step StepOf(IGrouping<Step, LeftPart> parts) =>
+        Step.Edit(parts.Key.Key, EditStep.JsonOf(parts.Select(one => one.Part))) with { Fallback = Fallback.Wait, Class = parts.Key.Class };
+
+    private Change RemainderOf(IEnumerable<LeftPart> parts)
+    {
+        var whole = stored.Outbox.Failed[parts.First().Write.Change.Id];
+        Step[] steps = [.. parts.GroupBy(part => part.Write.Step).Select(StepOf)];
+        var keys = steps.Select(step => step.Key).ToHashSet(StringComparer.Ordinal);
+
+        // Two copies of the file derive the same id, so their repeats count once.
+        var id = ChangeIds.Mix(whole.FirstOfLine().Id, string.Concat(steps.Select(step => step.Json)));
+        return new Change(Id: 0, whole.Run, whole.Start, whole.Number, whole.MadeAt, steps, Follows: [])
+        {
+            State = ChangeState.Refused,
+            Refusal = Refusal.LeftOut,
+            UniqueId = id,
+            Repeats = new RepeatedChange(id),
+            Attempts = Change.AttemptsMax,
+            Identities = whole.Identities?.Where(named => keys.Contains(named.Key)).ToDictionary(StringComparer.Ordinal),
+            Starts = whole.Starts is null ? null : keys.ToDictionary(key => key, StartOf, StringComparer.Ordinal),
+        };
+
+        StartDocument StartOf(string key) => new(stored.Starts.Of(whole, key)?.ToJsonString());
+    }
+}
