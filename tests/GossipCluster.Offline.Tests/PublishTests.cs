@@ -57,5 +57,6 @@ public sealed class PublishTests : DeviceTest
         Assert.DoesNotContain("totals", await File.ReadAllTextAsync(PathOf(), Cancel), StringComparison.Ordinal);
         Assert.Equal("ring gift 3 condition-failed", output[^1]);
         Assert.Equal("""{"count":2}""", await StoredAsync("totals"));
+        Assert.Equal("""{"byDay":{"Monday":1},"byHour":{"9":1},"length":3,"name":"ann","spent":60}""", await StoredAsync("tally"));
     }
 }

@@ -19,6 +19,21 @@ public sealed class Order
 [KeyPrefix("receipt/")]
 public sealed record Receipt(string Note, DayOfWeek Day, DateTime? Paid, IReadOnlyList<Totals> Parts, decimal Total = 2);
 
+public sealed class Tally
+{
+    public string Name { get; set => field = value.Trim(); } = string.Empty;
+
+    public int Length => Name.Length;
+
+    public Dictionary<DayOfWeek, int> ByDay { get; set; } = [];
+
+    public Dictionary<int, int> ByHour { get; set; } = [];
+
+    [Sum]
+    public TimeSpan Spent { get; set; }
+}
+
+[JsonSerializable(typeof(Tally))]
 [JsonSerializable(typeof(Receipt))]
 [JsonSerializable(typeof(Totals))]
 [JsonSerializable(typeof(Order))]

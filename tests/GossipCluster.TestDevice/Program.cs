@@ -115,6 +115,11 @@ async Task TourAsync()
         await offline.AppendAsync("cart", (Order cart) => cart.Tags, "gift");
         await offline.IncrementAsync<Order>("cart", cart => cart.Items[task], 3);
         await offline.CreateAsync("taken", new Order());
+        await offline.EditOrCreateAsync("tally", new Tally(), tally => tally.Spent += TimeSpan.FromMinutes(1));
+        await offline.UpdateAsync<Tally>("tally", change => change
+            .Set(tally => tally.Name, " ann ")
+            .Increment(tally => tally.ByDay[DayOfWeek.Monday])
+            .Increment(tally => tally.ByHour[9]));
     }
 
     await using var copy = await OpenEncryptedAsync("a", previous: "b");

@@ -80,7 +80,7 @@ internal sealed class DocumentDifference(JsonElement stored, Snapshot before, Sn
     public EditPlan Rewrite(EditRoute route)
     {
         var renamed = RewriteWith(new StoredValues(_moved) { Renames = true, Completes = route == EditRoute.Migration });
-        if (IsRight(renamed, route)) return renamed;
+        if (DifferenceAfter(renamed, route) is null) return renamed;
 
         var converted = RewriteWith(new StoredValues(_moved) { Renames = true, Completes = true, Converts = true });
         if (DifferenceAfter(converted, route) is not { } pointer) return converted;

@@ -28,7 +28,11 @@ internal sealed class ResultCheck
     public List<QueryMember> Used { get; } = [];
 
     public QueryPage<JsonElement> Filter(QueryPage<JsonElement> page) =>
-        Search.Where.IsTrue ? page : page with { Results = [.. page.Results.Where(Holds)] };
+        Search.Where.IsTrue || Used.Exists(IsOnlyStored) ? page : page with { Results = [.. page.Results.Where(Holds)] };
+
+    /// <summary>True for a member that is computed from something which is not stored, so that only the stored value tells.</summary>
+    private static bool IsOnlyStored(QueryMember member) => member.Place.Owners.Prepend(member.Place)
+        .Any(place => place.Stored is { IsComputed: true } stored && !stored.Owner.Recomputed.Contains(stored));
 
     private static bool MayReadOtherwise(QueryMember member) =>
         member.Place.Owners.Prepend(member.Place).Any(place =>

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
 namespace GossipCluster.Client.Tests.Documents;
 
 public sealed class DocumentChangeTests
@@ -55,6 +58,19 @@ public sealed class DocumentChangeTests
         Assert.Equal(3, (await RequestsOfAsync(SellAsync, Missing, Refusal(403, "forbidden"), Done)).Count);
 
     [Fact]
+    public async Task A_setter_is_not_skipped_without_that_permission()
+    {
+        await using var server = new ScriptedServer(Refusal(403, "forbidden"));
+        using var client = new GossipClusterClient(server.Url);
+        var documents = client.Documents.With(new JsonSerializerOptions { TypeInfoResolver = new DefaultJsonTypeInfoResolver() });
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            documents.UpdateAsync<Trimmed>("b", "k", change => change.Set(one => one.Name, " a "), cancel: Cancel));
+
+        Assert.StartsWith("GET ", Assert.Single(server.Requests), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_subclass_is_put_whole_unless_the_nodes_are_older()
     {
         var requests = await RequestsOfAsync(
@@ -103,5 +119,10 @@ public sealed class DocumentChangeTests
         using var client = new GossipClusterClient(server.Url);
         await write(client.Documents.With(ClassesJson.Default));
         return [.. server.Requests];
+    }
+
+    private sealed class Trimmed
+    {
+        public string Name { get; set => field = value.Trim(); } = string.Empty;
     }
 }

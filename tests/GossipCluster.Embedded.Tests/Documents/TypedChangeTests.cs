@@ -72,17 +72,20 @@ public sealed partial class TypedChangeTests : IDisposable
             var tag = how == "tagged" ? (await documents.ReadAsync("b", "k", cancel: Cancel)).ETag : null;
 
             await SendAsync();
-            var replacesNull = isTransaction && story.Before.Contains("null", StringComparison.Ordinal);
+            var renames = isTransaction && story.Before.Split('\'').Any(word => word is "Stock" or "Tags" or "Main" or "Rows");
+            var replacesNull = isTransaction && !renames && story.Before.Contains("null", StringComparison.Ordinal);
             if (id is not null && !replacesNull) await SendAsync();
             if (id is not null && replacesNull)
                 Assert.Matches("has taken effect", (await Assert.ThrowsAsync<GossipClusterException>(SendAsync)).Message);
 
-            await AssertStoredAsync(documents, story.After);
+            await AssertStoredAsync(documents, renames ? InCamelCase(story.After) : story.After);
 
             Task SendAsync() => isTransaction
                 ? documents.Transaction("b").Update("k", story.Change, tag).CommitAsync(id, Cancel)
                 : documents.UpdateAsync("b", "k", story.Change, new() { IdempotencyKey = id, IfMatch = tag }, Cancel);
         });
+
+        static string InCamelCase(string json) => string.Join('\'', json.Split('\'').Select(JsonNamingPolicy.CamelCase.ConvertName));
     }
 
     [Fact]

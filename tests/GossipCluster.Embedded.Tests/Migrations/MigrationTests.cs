@@ -55,7 +55,7 @@ public sealed partial class MigrationTests : IDisposable
 
     [Theory]
     [InlineData("""{"price":3}""", """{"euros":3,"price":300,"version":1}""")]
-    [InlineData("""{"Price":3,"Version":0}""", """{"Price":300,"Version":1,"euros":3}""")]
+    [InlineData("""{"Price":3,"Version":0}""", """{"euros":3,"price":300,"version":1}""")]
     [InlineData("""{"price":2,"version":1}""", """{"price":2,"version":1}""")]
     [InlineData(null, null)]
     public async Task A_put_or_delete_between_read_and_write_stays(string? put, string? expected)

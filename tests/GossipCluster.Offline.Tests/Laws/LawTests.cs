@@ -33,7 +33,10 @@ public sealed class LawTests : DeviceTest
         var report = $"{stage.Refusals.Count} of {stage.CallCount} calls were refused.\n{string.Join('\n', causes)}";
         TestContext.Current.SendDiagnosticMessage(report);
         Assert.True(broken.Count == 0, string.Join("\n\n", broken));
-        Assert.True(stage.Refusals.Count <= RefusedShareMax * stage.CallCount, report);
+
+        // The laws demand the refusal of a getter that reads the clock.
+        var avoidable = stage.Refusals.Count(cause => !cause.Contains("reads the clock", StringComparison.Ordinal));
+        Assert.True(avoidable <= RefusedShareMax * stage.CallCount, report);
     }
 
     private static int Setting(string name, int otherwise) =>

@@ -24,6 +24,15 @@ public sealed class QueryLawTests : DeviceTest
     }
 
     [Fact]
+    public async Task A_member_that_is_computed_from_an_ignored_one_is_found_as_it_is_stored()
+    {
+        await Cluster.AddIndexAsync(DocumentIndex.On<Upload>(one => one.Size), Cancel);
+        await Cluster.PutAsync("shop", "k", new Upload { Content = "abc" }, cancel: Cancel);
+
+        Assert.Equal(["k"], await KeysAsync<Upload>(one => one.Size == 3));
+    }
+
+    [Fact]
     public async Task A_getter_that_reads_the_clock_is_refused_even_through_a_method_and_a_lambda()
     {
         var refused = await Assert.ThrowsAsync<NotSupportedException>(() => KeysAsync<Voucher>(one => !one.HasEnded));
@@ -152,6 +161,14 @@ public sealed class QueryLawTests : DeviceTest
         public DateTimeOffset Last => Ends.DefaultIfEmpty().Max();
 
         private bool AllEnded() => Array.TrueForAll(Ends, end => end < TimeProvider.System.GetUtcNow());
+    }
+
+    private sealed class Upload
+    {
+        [JsonIgnore]
+        public string Content { get; init; } = string.Empty;
+
+        public int Size => Content.Length;
     }
 
     private sealed record Ticket(string Subject);

@@ -66,6 +66,19 @@ public sealed class UpdateLawTests : DeviceTest
         Assert.Equal("""{"gross":4,"net":2}""", await StoredAsync("k"));
     }
 
+    [Theory]
+    [InlineData("shops")]
+    [InlineData("documents")]
+    public async Task An_update_with_logic_does_not_find_a_missing_document(string type)
+    {
+        var documents = new DocumentType(Node.Client, type);
+
+        var refused = await Assert.ThrowsAsync<GossipClusterException>(() =>
+            documents.UpdateAsync<Door>("shop", "k", change => change.Set(door => door.Code, "abc"), cancel: Cancel));
+
+        Assert.Equal(Problem.NotFound, refused.Title);
+    }
+
     [Fact]
     public async Task A_failing_guard_changes_nothing()
     {

@@ -27,7 +27,7 @@ internal sealed class BatchedDocument(JsonElement? read)
         _needsCheck = false;
     }
 
-    public FittedChange Fit(TypedChange change, bool hasReceipt)
+    public FittedChange Fit(TypedChange change)
     {
         if (read is null && _start is null) change.RequireNoRead();
 
@@ -45,7 +45,6 @@ internal sealed class BatchedDocument(JsonElement? read)
         }
 
         _earlier.Add(fitted);
-        if (hasReceipt && change.Logic != ClassLogic.None) fitted.Steps.Receipt = change.Receipt;
         if (!performs || !_needsCheck) return fitted;
 
         _needsCheck = false;

@@ -46,9 +46,21 @@ internal sealed class PerformedChange(TypedChange change, JsonObject stored, Fun
         var isRight = text.IsSame(before.Json) || readBack.FindDifference(fitted.Repair, fitted.Steps) is null;
         if (isRight && !(Renames && fitted.ForeignNames.Count > 0)) return fitted;
 
-        var rewrite = new DocumentDifference(text, before, after).Rewrite(Route).ToSteps();
-        if (rewrite.IsEmpty) rewrite.Default(string.Empty, new JsonObject());
-        return new FittedChange(Repair: null, rewrite) { NeedsDocument = true, MustDecide = true };
+        return new FittedChange(Repair: null, Rewrite(text, fitted, after)) { NeedsDocument = true, MustDecide = true };
+    }
+
+    /// <summary>It converts the result of the steps, so that these still decide which unknown members stay.</summary>
+    private DocumentSteps Rewrite(JsonElement text, FittedChange fitted, Snapshot after)
+    {
+        var result = ReadBack.Apply(JsonObject.Create(text)!, fitted.Repair, fitted.Steps).ToElement();
+        var conversion = new DocumentDifference(result.ValueKind == JsonValueKind.Object ? result : text, after, after).Rewrite(Route);
+        var converted = ReadBack.Apply(JsonObject.Create(conversion.Root.Value)!, conversion.ToSteps())!;
+
+        var plan = new EditPlan(new Place(string.Empty, text), conversion.Values);
+        plan.SetMembers(plan.Root, converted, onlyChanged: true);
+        var steps = plan.ToSteps();
+        if (steps.IsEmpty) steps.Default(string.Empty, new JsonObject());
+        return steps;
     }
 
     /// <summary>They are found first, because the change can alter what an element is matched by.</summary>

@@ -16,7 +16,7 @@ internal sealed class TypedBatch(
     protected override DataKey Turn => bucket with { Key = items.FirstOrDefault(one => one.Change is not null).Item?.Key };
 
     protected override Task<IReadOnlyList<Datum<JsonElement>>> SendOptimisticAsync(CancellationToken cancel) =>
-        SendAsync([.. items.Select(one => (one.Item, one.Change?.Optimistic(replaces: false)))], Id, cancel);
+        SendAsync([.. items.Select(one => (one.Item, WithReceipt(one.Change?.Optimistic(replaces: false), one.Change)))], Id, cancel);
 
     protected override async Task<IReadOnlyList<FittedChange>> FitAsync(StepForm form, CancellationToken cancel)
     {
@@ -27,7 +27,7 @@ internal sealed class TypedBatch(
         var fitted = new List<FittedChange>();
         foreach (var (item, change) in items)
         {
-            if (change is not null) fitted.Add(documents[item.Key].Fit(change, hasReceipt: IsRepeatable));
+            if (change is not null) fitted.Add(documents[item.Key].Fit(change));
             else if (item.Deletes || item.Operation is not null) documents.GetValueOrDefault(item.Key)?.Replace(PutBy(item));
         }
 
@@ -48,11 +48,17 @@ internal sealed class TypedBatch(
             if (fitted?.Repair is { } repair) (RepairsApart(item.Key) && !fitted.ReplacesNull ? repairs : batch).Add((item, repair));
 
             // The repair has checked the tag, and changes it.
-            batch.Add((fitted?.Repair is null ? item : item with { IfMatch = "*" }, fitted?.Steps));
+            batch.Add((fitted?.Repair is null ? item : item with { IfMatch = "*" }, WithReceipt(fitted?.Steps, change)));
         }
 
         if (repairs.Count > 0) await SendAsync(repairs, id: null, cancel);
         return await SendAsync(batch, Id, cancel);
+    }
+
+    private DocumentSteps? WithReceipt(DocumentSteps? steps, TypedChange? change)
+    {
+        if (steps is not null && IsRepeatable) steps.Receipt = change!.Receipt;
+        return steps;
     }
 
     /// <summary>A repeated transaction needs no repair, but must be the same write. That fails if another step sees the repair.</summary>

@@ -50,7 +50,6 @@ internal sealed class TypedUpdate(IGossipCluster client, DataKey key, TypedChang
         // The document may be created before the steps arrive.
         if (Performs && read is not null && stored is null) fitted = fitted with { NeedsDocument = true };
         if (!Decides) fitted.Repair?.CheckLocally();
-        if (Performs && IsRepeatable) fitted.Steps.Receipt = change.Receipt;
 
         if (fitted.NeedsDocument) fitted.Expect(read!.Value);
         foreach (var pointer in fitted.ForeignNames) fitted.Steps.ExpectPresent(pointer);
@@ -70,6 +69,7 @@ internal sealed class TypedUpdate(IGossipCluster client, DataKey key, TypedChang
 
     private Task<Written<JsonElement>> SendAsync(DocumentSteps steps, CancellationToken cancel)
     {
+        if (IsRepeatable) steps.Receipt = change.Receipt;
         var writing = options with { IdempotencyKey = Id, IfMatch = _ifMatch };
         return OlderNodes.SendAsync(Client, [steps], formOf => WholeObjects.EditAsync(Client, key, formOf(steps), writing, cancel));
     }
