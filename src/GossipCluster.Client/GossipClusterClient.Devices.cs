@@ -22,6 +22,12 @@ public sealed class DeviceSync
 
     /// <summary>How many devices the user may have in this bucket; null for 100.</summary>
     public int? DevicesMax { get; init; }
+
+    /// <summary>Other requests for devices take the same way, so that each decorator of the client passes them on.</summary>
+    internal string Route { get; init; } = "sync";
+
+    /// <summary>True for a request without a body.</summary>
+    internal bool OnlyReads => Json.Length == 0 && Route != "sync";
 }
 
 /// <content>Requests for offline copies.</content>
@@ -31,13 +37,14 @@ public sealed partial class GossipClusterClient
     public async Task<HttpResponseMessage> SyncDeviceAsync(DeviceSync sync, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(sync);
-        var path = $"{new DataKey(sync.BucketType, sync.Bucket, null).BucketPath}/sync?user={Uri.EscapeDataString(sync.User)}";
+        var path = $"{new DataKey(sync.BucketType, sync.Bucket, null).BucketPath}/{sync.Route}";
+        if (sync.Route != MigrationNotes.Route) path += $"?user={Uri.EscapeDataString(sync.User)}";
         if (sync.DevicesMax is { } count) path += string.Create(CultureInfo.InvariantCulture, $"&devices_max={count}");
 
         // The device's mark makes it safe to repeat.
         var response = await SendAsync(
-            HttpMethod.Post, path, sync.Json, context: null, repeatable: true, cancel, HttpCompletionOption.ResponseHeadersRead,
-            wait: sync.Wait);
+            sync.OnlyReads ? HttpMethod.Get : HttpMethod.Post, path, sync.OnlyReads ? null : sync.Json, context: null, repeatable: true,
+            cancel, HttpCompletionOption.ResponseHeadersRead, wait: sync.Wait);
         if (response.IsSuccessStatusCode && !Problem.IsWebPage(response)) return response;
 
         using (response) throw await FailureOfAsync(response, cancel);

@@ -96,7 +96,7 @@ internal sealed class RestoredDevices(GossipClusterClient node, BackupFolder fol
             {
                 var body = new { records = bucket.Select(one => new { record = one.Record, content = one.Content }) };
                 await SendAsync(HttpMethod.Post, $"{RestoreNotices.PathOf(bucket.Key.Type, bucket.Key.Bucket)}/devices", body, cancel);
-                _hasRecords[bucket.Key] = true;
+                if (bucket.Any(one => !one.ListsMigrations)) _hasRecords[bucket.Key] = true;
             }
 
             foreach (var mark in group.Where(one => one.IsMark)) _devices[XxHash3.HashToUInt64(mark.Record)] = true;

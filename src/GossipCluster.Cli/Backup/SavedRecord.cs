@@ -12,4 +12,7 @@ internal sealed record SavedRecord(byte[] Record, int Leaf, string Type, string 
 
     /// <summary>Each device has one mark. The other records are about the whole bucket.</summary>
     public bool IsMark => Record.AsSpan().StartsWith("device:"u8);
+
+    /// <summary>A bucket can have this record without ever having had a device.</summary>
+    public bool ListsMigrations => Record.AsSpan().SequenceEqual("migrations"u8);
 }

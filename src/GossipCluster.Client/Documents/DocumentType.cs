@@ -113,6 +113,8 @@ public sealed partial class DocumentType : BucketType<JsonElement>
         return WatchAsAsync(bucket, key, changed => Parse<T>(changed.Value, bucket, changed.Key), WithKeyPrefix<T>(key, options), cancel);
     }
 
+    internal (IGossipCluster Client, string Name, DocumentJson Json) Parts() => (_client, _name, _json);
+
     internal T Parse<T>(JsonElement document, string bucket, string key) => _json.Read<T>(document, $"{bucket}/{key}");
 
     private DocumentType With(DocumentJson json) =>

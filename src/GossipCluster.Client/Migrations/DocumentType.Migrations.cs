@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using GossipCluster.Json.Devices;
 
 #pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
 
@@ -33,7 +34,14 @@ public sealed partial class DocumentType
         options = options with { KeyPrefix = options.KeyPrefix ?? KeyPrefixAttribute.Of(typeof(T)) };
         var versioned = new VersionedEdit<T>(_json, version, from, to, edit) { ChecksClass = options.KeyPrefix is null };
         var document = new DocumentMigration(_client, versioned.StepsFor);
-        return new BucketMigration(_client, new DataKey(_name, bucket, Key: null), document, options).RunAsync(cancel);
+        return RunAsync();
+
+        async Task<MigrationProgress> RunAsync()
+        {
+            var note = new Migration(versioned.Member, to, options.KeyPrefix ?? string.Empty);
+            await new MigrationNotes(_client, _name, bucket).AddAsync(note, cancel);
+            return await new BucketMigration(_client, new DataKey(_name, bucket, Key: null), document, options).RunAsync(cancel);
+        }
     }
 
     /// <summary>Migrates a bucket with an edit that changes its object in place, as in <c>product => product.Price *= 100</c>.</summary>

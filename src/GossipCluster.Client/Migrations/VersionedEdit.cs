@@ -14,6 +14,9 @@ internal sealed class VersionedEdit<T>(DocumentJson json, LambdaExpression versi
     private readonly string _name = NameOf(version, json);
     private readonly Lock _gate = new();
 
+    /// <summary>The name of the version in the JSON.</summary>
+    public string Member => _name;
+
     /// <summary>Whether the documents can be of any class. The serializer would read most of those as an empty object.</summary>
     public bool ChecksClass { get; init; }
 

@@ -34,11 +34,26 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
     /// <summary>The earlier change that this one replaces. Of all that replace it, only one takes effect.</summary>
     public RepeatedChange? Repeats { get; init; }
 
+    /// <summary>If it replaces several changes, the ids of the first ones of the further lines.</summary>
+    public IReadOnlyList<ulong> Replaces { get; init; } = [];
+
+    /// <summary>The change is refused if one of its documents has another version.</summary>
+    public IReadOnlyList<ExpectedVersion> Versions { get; init; } = [];
+
     /// <summary>The change is refused if one of these keys has a document with another identity.</summary>
     public IReadOnlyDictionary<string, uint> Identities { get; init; } = ReadOnlyDictionary<string, uint>.Empty;
 
     /// <summary>The identities for documents that the change creates.</summary>
     public IReadOnlyDictionary<string, uint> Creates { get; init; } = ReadOnlyDictionary<string, uint>.Empty;
+
+    internal string? Complaint => this switch
+    {
+        { Repeats: { Id: 0 } or { Number: < 0 or > DeviceLimits.NumberMax } } =>
+            $"A repeat names an id other than 0, and a number from 0 to {DeviceLimits.NumberMax}.",
+        { Replaces.Count: > DeviceLimits.ReplacesMax } or { Replaces.Count: > 0, Repeats: null } =>
+            $"Only a repeat replaces further changes, at most {DeviceLimits.ReplacesMax}.",
+        _ => null,
+    };
 
     /// <summary>Replaces steps that no state would accept by a refusal, so that they do not hold up the changes after them.</summary>
     internal DeviceChange Checked(OperationLimits limits) =>
@@ -67,6 +82,11 @@ public sealed record ChangeRefusal(string Error, string Message)
     internal static readonly Form<ChangeRefusal> Form = Forms.Fields(
         Forms.Text(ErrorBytesMax), Forms.Text(MessageBytesMax),
         (error, message) => new ChangeRefusal(error, message), refusal => (refusal.Error, refusal.Message));
+
+    internal static readonly ChangeRefusal Repeated = new("repeated", "This change or a repeat of it has taken effect before.");
+
+    internal static readonly ChangeRefusal FollowsRefused =
+        new("follows-refused", "The change builds on an earlier one that was refused, or whose outcome is uncertain.");
 
     private const int ErrorBytesMax = 64;
     private const int MessageBytesMax = 256;

@@ -30,6 +30,15 @@ public static class DeviceLimits
     /// <summary>The most tags of documents that a device offers to produce itself.</summary>
     public const int HaveMax = 4_096;
 
+    /// <summary>The most further changes that one repeat replaces.</summary>
+    public const int ReplacesMax = 1_000;
+
+    /// <summary>The most refused changes that a request asks about.</summary>
+    public const int OpenMax = 128;
+
+    /// <summary>The most migrations of a bucket. A backup has them in one record.</summary>
+    public const int MigrationsMax = 256;
+
     /// <summary>The most devices of a bucket.</summary>
     public const int DevicesMax = 10_000;
 

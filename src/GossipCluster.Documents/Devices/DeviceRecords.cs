@@ -17,12 +17,16 @@ public sealed record DeviceRecord(ReadOnlyMemory<byte> Name, ReadOnlyMemory<byte
 ///   repeats:USER 00 DEVICE   the ids of the changes whose repeats were applied
 ///   forgotten                the ids of deleted marks
 ///   epoch                    the epoch; missing before the first restore into the running cluster
+///   migrations               the migrations that have begun
 /// </code>
 /// </remarks>
 public static class DeviceRecords
 {
     internal static readonly Form<long> EpochForm = Forms.Versioned("the epoch of a bucket", 1, Forms.Long);
     internal static readonly Form<IReadOnlyList<ulong>> IdsForm = Forms.Versioned("a list of ids", 1, Forms.ListOf(Forms.Fixed64));
+
+    internal static readonly Form<IReadOnlyList<MigrationNote>> MigrationsForm =
+        Forms.Versioned("the migrations of a bucket", 1, Forms.ListOf(MigrationNote.Form));
 
     internal static ReadOnlySpan<byte> MarkPrefix => "device:"u8;
 
@@ -32,10 +36,12 @@ public static class DeviceRecords
 
     internal static ReadOnlySpan<byte> Epoch => "epoch"u8;
 
+    internal static ReadOnlySpan<byte> Migrations => "migrations"u8;
+
     /// <summary>True for the key of such a register.</summary>
     public static bool Includes(Key key) => key.IsHidden
         && (key.NameBytes.StartsWith(MarkPrefix) || key.NameBytes.StartsWith(RepeatsPrefix)
-            || key.NameBytes.SequenceEqual(Forgotten) || key.NameBytes.SequenceEqual(Epoch));
+            || key.NameBytes.SequenceEqual(Forgotten) || key.NameBytes.SequenceEqual(Epoch) || key.NameBytes.SequenceEqual(Migrations));
 
     /// <summary>The device that follows a prefix in a name; null if there is none.</summary>
     internal static DeviceName? DeviceIn(ReadOnlySpan<byte> name, ReadOnlySpan<byte> prefix) =>
@@ -51,6 +57,8 @@ public static class DeviceRecords
         if (DeviceIn(name, MarkPrefix) is { IsValid: true }) return DeviceMark.Form.TryRead(value, out _, out _);
         if (DeviceIn(name, RepeatsPrefix) is { IsValid: true } || name.SequenceEqual(Forgotten))
             return IdsForm.TryRead(value, out _, out _);
+        if (name.SequenceEqual(Migrations)) return MigrationsForm.TryRead(value, out _, out _);
+
         return name.SequenceEqual(Epoch) && EpochForm.TryRead(value, out _, out _);
     }
 }

@@ -50,6 +50,12 @@ public sealed record DeviceReply(
     /// <summary>The ids of the latest changes after the revision of the request, unless the request has brought them all.</summary>
     public IReadOnlyList<ulong> Recent { get; init; } = [];
 
+    /// <summary>The migrations of the bucket; null if the device knows them. With them, no change was processed.</summary>
+    public IReadOnlyList<MigrationNote>? Migrations { get; init; }
+
+    /// <summary>Those of <see cref="SyncDevice.Open"/> that another change has replaced.</summary>
+    public IReadOnlyList<ulong> Resolved { get; init; } = [];
+
     /// <summary>How many changes this request has applied.</summary>
     public int AppliedCount { get; init; }
 
@@ -57,7 +63,8 @@ public sealed record DeviceReply(
     public int RefusedCount { get; init; }
 
     /// <inheritdoc/>
-    public override long Size => (PartBytes * (1 + SpanCount)) + (sizeof(ulong) * Recent.Count) + Ranges.Sum(answer => answer.Size);
+    public override long Size => (PartBytes * (1 + SpanCount)) + (sizeof(ulong) * (Recent.Count + Resolved.Count))
+        + Ranges.Sum(answer => answer.Size) + (Migrations?.Sum(note => note.Size) ?? 0);
 
     /// <inheritdoc/>
     public override bool HasData => true;

@@ -40,8 +40,14 @@ internal static class DeviceResults
         (reply, era, origin, recent) => reply with { Era = era, Origin = origin, Recent = recent },
         reply => (reply, reply.Era, reply.Origin, reply.Recent));
 
-    internal static Form<DeviceReply> SyncForm { get; } =
-        TwoVersions.Of("a reply to a device", ReplyWith(Outcomes.Form, AnswerWith(Document)), SecondReply, reply => reply.Origin != 0);
+    private static readonly Form<DeviceReply> ThirdReply = Fields(
+        SecondReply, Optional(ListOf(MigrationNote.Form)), ListOf(Fixed64),
+        (reply, migrations, resolved) => reply with { Migrations = migrations, Resolved = resolved },
+        reply => (reply, reply.Migrations, reply.Resolved));
+
+    internal static Form<DeviceReply> SyncForm { get; } = TwoVersions
+        .Of("a reply to a device", ReplyWith(Outcomes.Form, AnswerWith(Document)), SecondReply, reply => reply.Origin != 0)
+        .Or("a reply to a device", 3, ThirdReply, reply => reply is not { Migrations: null, Resolved: [] });
 
     internal static Form<DevicePage> PageForm { get; } = Versioned("a page of devices", 1, Fields(
         Count, ListOf(Summary, DeviceLimits.PageMax), Forms.Flag,
@@ -50,6 +56,12 @@ internal static class DeviceResults
     public static Form<DeviceReply> Reply { get; } = OnlyValue(BytesTag, WithLength(SyncForm));
 
     public static Form<DevicePage> Page { get; } = OnlyValue(BytesTag, WithLength(PageForm));
+
+    public static Form<MigrationList> Migrations { get; } =
+        OnlyValue(BytesTag, WithLength(DeviceRecords.MigrationsForm.As(notes => new MigrationList(notes), list => list.Notes)));
+
+    public static Form<Resolution> Resolution { get; } =
+        OnlyValue(BytesTag, WithLength(Optional(ChangeRefusal.Form).As(refusal => new Resolution(refusal), one => one.Refusal)));
 
     public static Form<RosterChange> Change { get; } =
         OnlyValue(NumberTag, Count.As(count => new RosterChange(count), change => change.DeviceCount));

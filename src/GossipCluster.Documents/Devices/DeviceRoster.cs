@@ -20,6 +20,11 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     public long Epoch => Read(EpochKey, DeviceRecords.EpochForm);
 
+    /// <summary>Oldest first. The list only grows, so its length says what a device knows.</summary>
+    public IReadOnlyList<MigrationNote> Migrations => Read(MigrationsKey, DeviceRecords.MigrationsForm) ?? [];
+
+    private Key MigrationsKey => bucket.Key.HiddenSibling(DeviceRecords.Migrations);
+
     private Key ForgottenKey => bucket.Key.HiddenSibling(DeviceRecords.Forgotten);
 
     private IReadOnlyList<ulong> ForgottenIds => Read(ForgottenKey, DeviceRecords.IdsForm) ?? [];
@@ -28,6 +33,8 @@ internal sealed class DeviceRoster(BucketDraft bucket)
     public static string? UserOf(Key hidden) => DeviceRecords.DeviceIn(hidden.NameBytes, DeviceRecords.MarkPrefix)?.User;
 
     public Key KeyOf(DeviceName device) => KeyOf(DeviceRecords.MarkPrefix, device);
+
+    public Key RepeatsKeyOf(DeviceName device) => KeyOf(DeviceRecords.RepeatsPrefix, device);
 
     public DeviceMark? Find(DeviceName device) => Read(KeyOf(device), DeviceMark.Form);
 
@@ -67,10 +74,12 @@ internal sealed class DeviceRoster(BucketDraft bucket)
 
     /// <summary>The ids of the changes whose repeats were applied, oldest first.</summary>
     public IReadOnlyList<ulong> RepeatsOf(DeviceName device) =>
-        Read(KeyOf(DeviceRecords.RepeatsPrefix, device), DeviceRecords.IdsForm) ?? [];
+        Read(RepeatsKeyOf(device), DeviceRecords.IdsForm) ?? [];
 
     public Sliced StoreRepeats(DeviceName device, IEnumerable<ulong> ids) =>
-        Write(KeyOf(DeviceRecords.RepeatsPrefix, device), DeviceRecords.IdsForm, [.. ids.TakeLast(bucket.SyncRules.Sizes.RepeatsMax)]);
+        Write(RepeatsKeyOf(device), DeviceRecords.IdsForm, [.. ids.TakeLast(bucket.SyncRules.Sizes.RepeatsMax)]);
+
+    public Sliced StoreMigrations(IReadOnlyList<MigrationNote> all) => Write(MigrationsKey, DeviceRecords.MigrationsForm, all);
 
     public Sliced Store(DeviceName device, DeviceMark mark) => Write(KeyOf(device), DeviceMark.Form, mark);
 
@@ -81,7 +90,7 @@ internal sealed class DeviceRoster(BucketDraft bucket)
         if (wasListed) Check(await _names.Remove(device));
         await NoteForgotten(device);
         await Delete(KeyOf(device));
-        await Delete(KeyOf(DeviceRecords.RepeatsPrefix, device));
+        await Delete(RepeatsKeyOf(device));
         if (_names.IsEmpty) await Delete(EpochKey);
         return wasListed;
     }

@@ -1,5 +1,9 @@
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
+using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Devices;
 
@@ -12,12 +16,14 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, SyncDe
 
     private bool MayWait => request.WaitTime > TimeSpan.Zero;
 
+    private IReadOnlyList<MigrationNote>? Migrations => request.Version > 2 ? roster.Migrations : null;
+
     public async Sliced<DeviceReply> Run()
     {
         var check = new MarkCheck(bucket, roster, request);
         var (status, mark) = await check.Run();
         if (mark is null) return Unserved(status);
-        if (check.IsOfOtherEra(mark)) return ReplyWith(mark) with { Recent = mark.RecentIds };
+        if (check.IsOfOtherEra(mark)) return ReplyWith(mark) with { Recent = mark.RecentIds, Migrations = Migrations };
         if (!bucket.HasRoomFor(request.View)) return Unserved(DeviceStatus.NoMemory);
 
         var index = bucket.Tags.Use(bucket.Key, request.View, bucket.Now, bucket.SyncRules);
@@ -25,7 +31,8 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, SyncDe
 
         var version = index.Version;
         var reply = await Serve(mark, index);
-        var hasNoNews = reply.Outcomes is null && reply.Ranges.Count(answer => answer.IsEqual) == request.Ranges.Count;
+        var hasNoNews = reply is { Outcomes: null, Migrations: null, Resolved: [] }
+            && reply.Ranges.Count(answer => answer.IsEqual) == request.Ranges.Count;
 
         // A device that accepts any epoch must learn this one now, or it would also accept a restore during its wait.
         if (hasNoNews && request.Epoch is not null && MayWait) Wait(index, version);
@@ -36,7 +43,8 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, SyncDe
 
     private void Wait(TagIndex index, long version)
     {
-        bucket.Awaited = [roster.KeyOf(request.Device), roster.EpochKey];
+        Key[] ofMark = [roster.KeyOf(request.Device), roster.EpochKey];
+        bucket.Awaited = request.Open.Count == 0 ? ofMark : [.. ofMark, roster.RepeatsKeyOf(request.Device)];
         bucket.HasNews = () => index.Version != version;
     }
 
@@ -44,7 +52,8 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, SyncDe
     {
         var isCurrent = await new TagUpdate(bucket, index).TryFinish();
         var mark = request.Version > 1 ? before with { Era = before.Era ?? 0 } : before;
-        if (isCurrent && request.Changes.Count > 0)
+        var unknownMigrations = Migrations is { } all && all.Count != request.KnownMigrations ? all : null;
+        if (isCurrent && request.Changes.Count > 0 && (unknownMigrations is null || !bucket.SyncRules.TellsMigrationsFirst))
         {
             var editor = new MarkEditor(mark, request.Revision, bucket.SyncRules);
             var advanced = await new Upload(bucket, roster, request, editor, index.Count).Run();
@@ -62,6 +71,8 @@ internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, SyncDe
             Outcomes = knowsOutcomes ? null : mark.Outcomes,
             Recent = [.. mark.RecentIds.TakeLast(int.CreateSaturating(unknownCount))],
             Ranges = isCurrent ? await new RangeComparison(bucket, index, request.Have, MayWait).Answer(request.Ranges) : [],
+            Migrations = unknownMigrations,
+            Resolved = request.Open.Count == 0 ? [] : [.. request.Open.Intersect(roster.RepeatsOf(request.Device))],
             AppliedCount = (int)(mark.Revision - before.Revision) - refusedCount,
             RefusedCount = refusedCount,
         };

@@ -50,6 +50,12 @@ internal sealed record DeviceSyncRules
     /// <summary>Only a mark that was never forgotten can come back after a restore.</summary>
     public bool RemembersForgotten { get; init; } = true;
 
+    /// <summary>The changes of a device wait until it knows all migrations.</summary>
+    public bool TellsMigrationsFirst { get; init; } = true;
+
+    /// <summary>A resolution by the application counts like a repeat by the device.</summary>
+    public bool RemembersResolutions { get; init; } = true;
+
     /// <summary>Asked after each upload. If the mark were a second write, a crash could lose it.</summary>
     public Func<bool> StoresMarkWithChanges { get; init; } = static () => true;
 

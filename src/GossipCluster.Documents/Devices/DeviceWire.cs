@@ -8,8 +8,7 @@ namespace GossipCluster.Documents.Devices;
 /// <summary>The binary form of an <see cref="OnDevices"/>, for a node that forwards it to the proposer.</summary>
 internal static class DeviceWire
 {
-    // A request that a node of 0.5 cannot serve. That node fails to read it.
-    private const byte SecondSyncNumber = 5;
+    private const string What = "an operation for devices";
 
     private static readonly Form<int> Count = Number(0, int.MaxValue, "a count");
 
@@ -36,48 +35,48 @@ internal static class DeviceWire
             change with { Id = id, After = after, Repeats = repeats, Identities = identities, Creates = creates },
         change => (change, change.Id, change.After, change.Repeats, change.Identities, change.Creates));
 
-    private static readonly Form<SyncDevice> SecondSync = Fields(
-        SyncWith(SecondChange), Count, DeviceAccess.Form, History.Form, Fixed64, Fixed64, ListOf(Fixed64, DeviceLimits.HaveMax),
-        (sync, version, access, history, era, origin, have) => sync is null
-            ? null!
-            : sync with { Version = version, Access = access, History = history, Era = era, Origin = origin, Have = have },
-        sync => (sync, sync.Version, sync.Access, sync.History, sync.Era, sync.Origin, sync.Have));
+    private static readonly Form<DeviceChange> ThirdChange = Fields(
+        SecondChange, ListOf(Fixed64, DeviceLimits.ReplacesMax), ListOf(ExpectedVersion.Form),
+        (change, replaces, versions) => change with { Replaces = replaces, Versions = versions },
+        change => (change, change.Replaces, change.Versions));
+
+    private static readonly Form<SyncDevice> ThirdSync = Fields(
+        SecondSyncWith(ThirdChange), Count, ListOf(Fixed64, DeviceLimits.OpenMax),
+        (sync, migrations, open) => sync is null ? null! : sync with { KnownMigrations = migrations, Open = open },
+        sync => (sync, sync.KnownMigrations, sync.Open));
+
+    private static readonly Form<ResolveChange> Resolving = Fields(
+        DeviceName.Form, Fixed64, Fixed64, ThirdChange, DeviceAccess.Form, Count,
+        (device, mark, era, change, access, migrations) =>
+            new ResolveChange(device, mark, era, change) { Access = access, KnownMigrations = migrations },
+        one => (one.Device, one.Mark, one.Era, one.Change, one.Access, one.KnownMigrations));
 
     private static readonly Form<ListDevices> Listing = Fields(
         OptionalValue(DeviceName.Form), Count, (after, count) => new ListDevices(after, count), list => (list.Previous, list.Count));
 
     private static readonly Form<OnDevices> ByType = Union<OnDevices>(
-            "an operation for devices",
+        What,
             (1, SyncWith(Change)),
             (2, Listing),
             (3, DeviceName.Form.As(device => new ForgetDevice(device), forget => forget.Device)),
             (4, Always(new NoteRestore())),
-            (6, RestoreDevices.Form));
+            (6, RestoreDevices.Form),
+        (8, Optional(MigrationNote.Form).As(added => new NoteMigration(added), note => note.Added)),
+        (9, Resolving));
 
-    public static Form<OnDevices> Form { get; } =
-        new Form<OnDevices>(Read, Write).Where(operation => operation.Complaint is null, "a valid operation for devices");
+    public static Form<OnDevices> Form { get; } = ByType
+        .Or(What, 5, AsOperation(SecondSyncWith(SecondChange)), operation => operation is SyncDevice { NeedsSelections: true })
+        .Or(What, 7, AsOperation(ThirdSync), operation => operation is SyncDevice { Version: > 2 })
+        .Where(operation => operation.Complaint is null, "a valid operation for devices");
 
-    private static OnDevices Read(ref WireReader reader)
-    {
-        var ahead = reader;
-        if (ahead.ReadByte() != SecondSyncNumber) return ByType.Read(ref reader);
+    private static Form<OnDevices> AsOperation(Form<SyncDevice> form) => form.As<OnDevices>(sync => sync, operation => (SyncDevice)operation);
 
-        reader.ReadByte();
-        return SecondSync.Read(ref reader);
-    }
-
-    private static void Write(WireWriter writer, OnDevices operation)
-    {
-        if (operation is SyncDevice { NeedsSelections: true } sync)
-        {
-            writer.WriteByte(SecondSyncNumber);
-            SecondSync.Write(writer, sync);
-        }
-        else
-        {
-            ByType.Write(writer, operation);
-        }
-    }
+    private static Form<SyncDevice> SecondSyncWith(Form<DeviceChange> change) => Fields(
+        SyncWith(change), Count, DeviceAccess.Form, History.Form, Fixed64, Fixed64, ListOf(Fixed64, DeviceLimits.HaveMax),
+        (sync, version, access, history, era, origin, have) => sync is null
+            ? null!
+            : sync with { Version = version, Access = access, History = history, Era = era, Origin = origin, Have = have },
+        sync => (sync, sync.Version, sync.Access, sync.History, sync.Era, sync.Origin, sync.Have));
 
     private static Form<SyncDevice> SyncWith(Form<DeviceChange> change) => Fields(
         ContentWith(change), OptionalValue(Fixed64), Long, OptionalValue(Long), Milliseconds(0, int.MaxValue), Count,

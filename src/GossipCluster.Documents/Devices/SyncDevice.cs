@@ -31,7 +31,7 @@ public sealed record SyncDevice : OnDevices
     /// <summary>The ranges to compare.</summary>
     public IReadOnlyList<RangeQuestion> Ranges { get; }
 
-    /// <summary>The version of the protocol, 1 or 2.</summary>
+    /// <summary>The version of the protocol, from 1 to 3.</summary>
     public int Version { get; init; } = 1;
 
     /// <summary>The documents that the device may read and write.</summary>
@@ -49,6 +49,12 @@ public sealed record SyncDevice : OnDevices
     /// <summary>The tags of documents that the device can produce itself, so that the reply need not have them.</summary>
     public IReadOnlyList<ulong> Have { get; init; } = [];
 
+    /// <summary>How many migrations of the bucket the sender knows. If that is not all, its changes wait.</summary>
+    public int KnownMigrations { get; init; }
+
+    /// <summary>The first changes of refused lines, for <see cref="DeviceReply.Resolved"/>.</summary>
+    public IReadOnlyList<ulong> Open { get; init; } = [];
+
     /// <summary>The id of the device's mark; null to register.</summary>
     public ulong? Mark { get; init; }
 
@@ -65,7 +71,8 @@ public sealed record SyncDevice : OnDevices
     public override string? Complaint => Device.Complaint ?? CheckNumbers() ?? CheckRanges() ?? CheckChanges();
 
     /// <inheritdoc/>
-    public override Capability? Needs => Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
+    public override Capability? Needs =>
+        Version > 2 ? Capability.TypedEdits : Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
 
     internal bool NeedsSelections => Version > 1 || !Access.IsWhole;
 
@@ -90,7 +97,8 @@ public sealed record SyncDevice : OnDevices
 
     private string? CheckNumbers()
     {
-        if (Version is not (1 or 2)) return "The version is 1 or 2.";
+        if (Version is < 1 or > 3) return "The version is 1, 2 or 3.";
+        if (KnownMigrations < 0 || Open.Count > OpenMax) return $"migrations cannot be negative, and open has at most {OpenMax} ids.";
         if (Revision is < 0 or > NumberMax || Epoch is < 0 or > NumberMax) return $"Revision and epoch are from 0 to {NumberMax}.";
         if (UserDevicesMax is < 1 or > DevicesMax) return $"The limit of a user's devices is from 1 to {DevicesMax}.";
         return WaitTime < TimeSpan.Zero || WaitTime > WaitMax ? $"A request waits for 0 to {(int)WaitMax.TotalSeconds} seconds." : null;
@@ -118,8 +126,7 @@ public sealed record SyncDevice : OnDevices
                 return $"The start and the number of a change are from 1 to {NumberMax}.";
             if (lastOfRun.TryGetValue(change.Run, out var last) && (change.Start != last.Start || change.Number != last.Number + 1))
                 return "The changes of a run must have the same start, and consecutive numbers.";
-            if (change.Repeats is { Id: 0 } or { Number: < 0 or > NumberMax })
-                return $"A repeat names an id other than 0, and a number from 0 to {NumberMax}.";
+            if (change.Complaint is { } complaint) return complaint;
             if (change.Needs.Any(needed => needed < 0 || needed >= position))
                 return "A change can only need earlier changes of the same request.";
 

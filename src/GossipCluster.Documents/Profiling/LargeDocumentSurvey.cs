@@ -57,7 +57,7 @@ internal sealed class LargeDocumentSurvey(Replica replica, Key key)
     /// <summary>The stored size comes first, so that the text of a huge document is never built.</summary>
     private async Sliced<CapacityUse> MeasureForDevices(Slicer slicer)
     {
-        var stored = new CapacityUse(Capacity.SyncedKeyBytes, _tree.ByteCount, Upload.ItemBytesMax, key);
+        var stored = new CapacityUse(Capacity.SyncedKeyBytes, _tree.ByteCount, ChangeDraft.ItemBytesMax, key);
         if (stored.IsNearLimit || !CapacityUse.IsNear(_tree.ByteCount, DeviceLimits.DocumentBytesMax)) return stored;
 
         var (text, _) = await DocumentTag.Read(_tree, replica.Table, now: 0, slicer);

@@ -1,4 +1,6 @@
 using System.Text;
+using System.Text.Json;
+using GossipCluster.Client;
 using GossipCluster.Json.Devices;
 using GossipCluster.Json.Devices.Requests;
 using Microsoft.Extensions.Logging;
@@ -7,7 +9,8 @@ namespace GossipCluster.Extensions.Devices;
 
 /// <summary>Gives the failed changes of devices to the application's handler.</summary>
 /// <remarks>It runs after the node has answered. Otherwise each attempt during an outage would report the same changes again.</remarks>
-internal sealed partial class FailureReports(Func<OfflineFailure, CancellationToken, Task> handler, TimeProvider clock, ILogger log)
+internal sealed partial class FailureReports(
+    Func<OfflineFailure, CancellationToken, Task> handler, DocumentType documents, TimeProvider clock, ILogger log)
 {
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(10);
 
@@ -15,7 +18,7 @@ internal sealed partial class FailureReports(Func<OfflineFailure, CancellationTo
     public async Task DeliverAsync(OfflineRequest sender, SyncRequest request, List<byte[]> reply)
     {
         var failures = request.Version == 1 ? FailuresIn(request, reply) : request.Failed ?? [];
-        var areTaken = failures.Count == 0 || await TryHandleAsync(sender, request.Device, failures);
+        var areTaken = failures.Count == 0 || await TryHandleAsync(sender, request, failures);
         if (areTaken && request.Version > 1 && reply is [[(byte)'{', ..] first, ..]) reply[0] = [.. "{\"reports\":true,"u8, .. first[1..]];
     }
 
@@ -39,10 +42,10 @@ internal sealed partial class FailureReports(Func<OfflineFailure, CancellationTo
         return failures;
     }
 
-    private static OfflineFailure FailureOf(OfflineRequest sender, string device, SentFailure sent) => new()
+    private OfflineFailure FailureOf(OfflineRequest sender, SyncRequest request, SentFailure sent) => new()
     {
         Request = sender,
-        Device = device,
+        Device = request.Device,
         Id = sent.Id.ToString(),
         Error = sent.Error,
         Message = sent.Message,
@@ -51,7 +54,26 @@ internal sealed partial class FailureReports(Func<OfflineFailure, CancellationTo
         MadeAt = sent.MadeAt,
         Operations = sent.Operations is { } operations ? Encoding.UTF8.GetString(operations.Bytes.Span) : null,
         Steps = StepsOf(sent.Operations),
+        Work = WorkOf(sender, request, sent),
     };
+
+    private FailedWork? WorkOf(OfflineRequest sender, SyncRequest request, SentFailure sent)
+    {
+        if (sent is not { Work: { } work, Operations: { } operations, Repeated: false, Parked: false, Error: not OfflineFailure.Uncertain })
+            return null;
+
+        var text = Encoding.UTF8.GetString(operations.Bytes.Span);
+        try
+        {
+            var mark = request.Mark ?? default;
+            var reported = new ReportedWork(sender.Bucket, sender.UserName, request.Device, mark, request.Era ?? default, sent.Error, text, work);
+            return new FailedWork(reported, documents);
+        }
+        catch (Exception malformed) when (malformed is JsonException or ArgumentException)
+        {
+            return null;
+        }
+    }
 
     private static List<OfflineStep> StepsOf(RawJson? operations)
     {
@@ -60,7 +82,7 @@ internal sealed partial class FailureReports(Func<OfflineFailure, CancellationTo
     }
 
     /// <summary>A change for which the handler throws does not keep the others from it.</summary>
-    private async Task<bool> TryHandleAsync(OfflineRequest sender, string device, IReadOnlyList<SentFailure> failures)
+    private async Task<bool> TryHandleAsync(OfflineRequest sender, SyncRequest request, IReadOnlyList<SentFailure> failures)
     {
         using var deadline = new CancellationTokenSource(TimeMax, clock);
         Exception? firstError = null;
@@ -69,7 +91,7 @@ internal sealed partial class FailureReports(Func<OfflineFailure, CancellationTo
             try
             {
                 deadline.Token.ThrowIfCancellationRequested();
-                await handler(FailureOf(sender, device, sent), deadline.Token).WaitAsync(deadline.Token);
+                await handler(FailureOf(sender, request, sent), deadline.Token).WaitAsync(deadline.Token);
             }
             catch (Exception thrown) when (thrown is not OutOfMemoryException)
             {

@@ -101,7 +101,7 @@ public sealed class OfflineAccess
             cancel.ThrowIfCancellationRequested();
             try
             {
-                var refusal = change.Operations is { } operations ? await RefusalOfAsync(request, operations) : null;
+                var refusal = change.Operations is { } operations ? await RefusalOfAsync(request.Device, request.Extended, operations) : null;
                 changes.Add(refusal is null ? change : change with { Operations = null, Refuse = refusal });
             }
             catch (Exception) when (changes.Count > 0 && !cancel.IsCancellationRequested)
@@ -114,18 +114,15 @@ public sealed class OfflineAccess
         return request with { Changes = changes };
     }
 
-    private OfflineAccess With(Selections selections) =>
-        new(CanRead, _canWrite, _rules) { NeedsBasicSteps = NeedsBasicSteps, Selections = selections };
-
-    private async ValueTask<SyncError?> RefusalOfAsync(SyncRequest request, RawJson operations)
+    internal async ValueTask<SyncError?> RefusalOfAsync(string device, bool isExtended, RawJson operations)
     {
         if (!_canWrite) return ReadOnly;
         if (_rules.Length == 0) return null;
 
         List<OfflineStep> steps = [];
-        if (new StepReader(steps, request.Extended).Read(operations.Bytes.Span) is { } malformed) return malformed;
+        if (new StepReader(steps, isExtended).Read(operations.Bytes.Span) is { } malformed) return malformed;
 
-        var change = new OfflineChange { Device = request.Device, Steps = steps.AsReadOnly() };
+        var change = new OfflineChange { Device = device, Steps = steps.AsReadOnly() };
         foreach (var rule in _rules)
         {
             if (await rule(change) is { } reason) return new SyncError("forbidden", reason[..Math.Min(reason.Length, ReasonLengthMax)]);
@@ -133,4 +130,7 @@ public sealed class OfflineAccess
 
         return null;
     }
+
+    private OfflineAccess With(Selections selections) =>
+        new(CanRead, _canWrite, _rules) { NeedsBasicSteps = NeedsBasicSteps, Selections = selections };
 }

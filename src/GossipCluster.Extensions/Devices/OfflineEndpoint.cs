@@ -52,10 +52,10 @@ internal sealed partial class OfflineEndpoint
         _limits = new UserLimits(options, _clock);
         _log = services.GetRequiredService<ILogger<OfflineEndpoint>>();
         _stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        _reports = options.OnFailedChange is { } handler ? new FailureReports(handler, _clock, _log) : null;
 
         var documents = new DocumentType(_store, bucketType);
         _documents = options.Documents?.Invoke(documents) ?? documents;
+        _reports = options.OnFailedChange is { } handler ? new FailureReports(handler, _documents, _clock, _log) : null;
     }
 
     public async Task ServeAsync(HttpContext http)

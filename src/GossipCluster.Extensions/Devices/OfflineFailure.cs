@@ -38,4 +38,7 @@ public sealed class OfflineFailure
 
     /// <summary>What the change would have written, in extended steps. Empty if the operations are missing or malformed.</summary>
     public IReadOnlyList<OfflineStep> Steps { get; init; } = [];
+
+    /// <summary>Resolves the change. Null if it is uncertain, parked, repeated, withdrawn or too large, and for a device of 0.6.</summary>
+    public FailedWork? Work { get; init; }
 }

@@ -4,6 +4,8 @@ namespace GossipCluster.Json.Devices;
 internal sealed record SyncError(string Error, string Message = "")
 {
     public const string UnsupportedVersion = "unsupported-version";
+    public const string Migrated = "migrated";
+    public const string Repeated = "repeated";
 
     public static SyncError NotExtended { get; } = new(
         "bad-operation",

@@ -1,5 +1,6 @@
 using System.Net;
 using GossipCluster.Client;
+using GossipCluster.Json.Devices;
 
 namespace GossipCluster.Offline.Protocol;
 
@@ -11,7 +12,8 @@ internal sealed record Refusal(string Error, string Message)
     public const string UnsupportedVersion = "unsupported-version";
     public const string MarkLost = "mark-lost";
     public const string Replaced = "replaced";
-    public const string Repeated = "repeated";
+    public const string Repeated = SyncError.Repeated;
+    public const string Migrated = SyncError.Migrated;
 
     public static readonly Refusal Uncertain = new("uncertain", "The cluster no longer knows whether it has applied this change.");
 
@@ -23,6 +25,12 @@ internal sealed record Refusal(string Error, string Message)
 
     public static readonly Refusal LeftOut = new(
         Problem.DocumentMismatch, "These steps have no place in the document. The rest of their change was resolved.");
+
+    public static readonly Refusal OtherVersion = new(
+        Migrated, "A migration has changed a document since the change was made. Pass its callback to OnMigration, or make a new change.");
+
+    public static readonly Refusal PartlyRepeated = new(
+        Repeated, "The change was made of several others, and some of them have taken effect. Make a new change for the rest.");
 
     public static readonly Refusal Withdrawn = new("withdrawn", "The application has withdrawn the change.");
 

@@ -31,6 +31,15 @@ internal static class RequestJson
         return buffer.WrittenSpan.ToArray();
     }
 
+    /// <summary>What a repeat of a change names, with the documents that it has started from.</summary>
+    public static Sent.SentWork WorkOf(Rules.Change failed, IReadOnlyDictionary<string, string?> starts) =>
+        new(MessageOf(failed.FirstOfLine()), starts)
+        {
+            Replaces = UnlessEmpty(failed.Replaces ?? [], id => new Hex(id)),
+            Identities = MessageOf(failed.Identities),
+            Creates = MessageOf(failed.Creates),
+        };
+
     private static Sent.SyncRequest MessageOf(SyncRequest request)
     {
         var message = new Sent.SyncRequest(request.Version, request.Device, Epoch: request.Epoch, Wait: request.WaitSeconds)
@@ -40,6 +49,8 @@ internal static class RequestJson
             Ranges = UnlessEmpty(request.Ranges, MessageOf),
             Have = UnlessEmpty(request.Have, expected => new Hex(expected.Tag)),
             Failed = UnlessEmpty(request.Failed, MessageOf),
+            Migrations = request.MigrationCount,
+            Open = UnlessEmpty(request.Open, id => new Hex(id)),
         };
         if (request.Mark is not { } mark) return message;
 
@@ -57,6 +68,8 @@ internal static class RequestJson
         Id = UnlessZero(change.Id),
         After = UnlessZero(change.After),
         Repeats = change.Repeats is { } first ? MessageOf(first) : null,
+        Replaces = UnlessEmpty(change.Replaces, id => new Hex(id)),
+        Versions = change.Versions is [] ? null : change.Versions,
         Identities = MessageOf(change.Identities),
         Creates = MessageOf(change.Creates),
         Operations = OperationsOf(change.Steps),
@@ -73,7 +86,7 @@ internal static class RequestJson
 
     private static Sent.SentFailure MessageOf(FailureReport report) => new(
         new Hex(report.Id), report.Refusal.Error, report.Refusal.Message, report.MadeAt, OperationsOf(report.Steps), report.IsRepeated,
-        report.IsParked);
+        report.IsParked) { Work = report.Work };
 
     private static Sent.AskedRange MessageOf(RangeQuestion question) => question.Tags is [_, ..] tags
         ? new(question.Prefix, Tags: UnlessEmpty(tags, tag => new Hex(tag)))

@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices;
 using GossipCluster.Json.Devices.Replies;
 
 namespace GossipCluster.Offline.Protocol;
@@ -9,7 +10,7 @@ internal sealed record SyncRequest(
 {
     public const int BytesMax = 1_000_000;
 
-    /// <summary>1 or 2. Version 1 has only the members that the constructors of the request and of its changes take.</summary>
+    /// <summary>From 1 to 3. Version 1 has only the members that the constructors of the request and of its changes take.</summary>
     public int Version { get; init; } = 1;
 
     public ulong Era { get; init; }
@@ -20,6 +21,12 @@ internal sealed record SyncRequest(
     public IReadOnlyList<TaggedDocument> Have { get; init; } = [];
 
     public IReadOnlyList<FailureReport> Failed { get; init; } = [];
+
+    /// <inheritdoc cref="Rules.BucketState.MigrationCount"/>
+    public int MigrationCount { get; init; }
+
+    /// <summary>The first changes of refused lines, which the web application may have resolved.</summary>
+    public IReadOnlyList<ulong> Open { get; init; } = [];
 
     public bool IsExtended => Changes.Any(change => change.IsExtended);
 
@@ -46,6 +53,10 @@ internal sealed record SentChange(
 
     public RepeatedChange? Repeats { get; init; }
 
+    public IReadOnlyList<ulong> Replaces { get; init; } = [];
+
+    public IReadOnlyList<VersionRange> Versions { get; init; } = [];
+
     public IReadOnlyDictionary<string, uint>? Identities { get; init; }
 
     public IReadOnlyDictionary<string, uint>? Creates { get; init; }
@@ -53,7 +64,7 @@ internal sealed record SentChange(
     public bool IsExtended => Steps.Any(step => step.IsExtended);
 
     public SentChange Refused(Refusal refusal) =>
-        this with { Steps = [], Needs = [], Refusal = refusal, Repeats = null, Identities = null, Creates = null };
+        this with { Steps = [], Needs = [], Refusal = refusal, Repeats = null, Replaces = [], Versions = [], Identities = null, Creates = null };
 }
 
 /// <summary>The first change of a line of repeats. It has the number 0 if another change may have taken its place in the run.</summary>
@@ -61,7 +72,14 @@ internal sealed record RepeatedChange(ulong Id, ulong Run = 0, long Number = 0);
 
 /// <summary>Tells the web application of a failed change. <paramref name="Place"/> is its id in the file, and is not sent.</summary>
 internal sealed record FailureReport(
-    long Place, ulong Id, Refusal Refusal, DateTimeOffset MadeAt, IReadOnlyList<Step> Steps, bool IsRepeated, bool IsParked = false);
+    long Place, ulong Id, Refusal Refusal, DateTimeOffset MadeAt, IReadOnlyList<Step> Steps, bool IsRepeated, bool IsParked = false)
+{
+    /// <summary>The mark at the failure. Another mark does not know whether the change was resolved.</summary>
+    public ulong? Mark { get; init; }
+
+    /// <summary>The file has this only once the change is dismissed.</summary>
+    public Json.Devices.Requests.SentWork? Work { get; init; }
+}
 
 /// <summary>The content of a range on the device: all its tags, or else their sum.</summary>
 internal sealed record RangeQuestion(string Prefix, ulong Sum, IReadOnlyList<ulong>? Tags);

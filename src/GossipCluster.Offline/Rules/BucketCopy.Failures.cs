@@ -1,4 +1,5 @@
 using GossipCluster.Client;
+using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules.Conflicts;
 using GossipCluster.Offline.Rules.Recovery;
@@ -22,8 +23,11 @@ internal sealed partial class BucketCopy
         if (!_outbox.Failed.TryGetValue(id, out var failed)) return null;
         if (LacksBase(failed)) throw Refusal.LacksBase.ToException();
 
+        if (failed is { Refusal.Error: Refusal.Repeated, Replaces: not null } && State.SendsReports) throw Refusal.PartlyRepeated.ToException();
+
         var repeat = Draft(failed.Steps, now, [failed]);
-        if (failed.Refusal?.Error == Refusal.Repeated) repeat = repeat with { Repeats = null, LostPlace = null, IsDone = false };
+        if (failed.Refusal?.Error == Refusal.Repeated)
+            repeat = repeat with { Repeats = null, Replaces = null, LostPlace = null, IsDone = false };
         return Enqueue(repeat, [failed]);
     }
 
@@ -55,7 +59,7 @@ internal sealed partial class BucketCopy
     /// <exception cref="GossipClusterException">The steps do not fit the documents that the device shows.</exception>
     public Change? Resolve(IReadOnlyList<Change> failed, IReadOnlyList<Step> steps, DateTimeOffset now, IEnumerable<LeftPart>? left = null)
     {
-        var rests = new Remainders(Stored).Of(left ?? []);
+        var rests = new Remainders(Stored).Of(left is not null && _rules.KeepsRemainders ? left : []);
         if (steps.All(step => step.OnlyDefaults))
         {
             Dismiss(failed, isResolved: true, rests);
@@ -69,6 +73,20 @@ internal sealed partial class BucketCopy
         Enqueue(attempt, failed, rests);
         LastAttemptId = attempt.Id;
         return attempt;
+    }
+
+    /// <summary>Gives a failed change the form that its documents have after a migration. It stays failed.</summary>
+    public void Upgrade(Change upgraded)
+    {
+        if (upgraded.ChangedKeys() is [])
+        {
+            Dismiss([_outbox.Failed[upgraded.Id]], isResolved: true, rests: []);
+            return;
+        }
+
+        var write = new BucketWrite(State) { Changes = { [upgraded.Id] = upgraded } };
+        Stored.Reports.NoteUpgrade(upgraded, write);
+        Stored.Commit(write);
     }
 
     public bool Dismiss(long id)
@@ -90,8 +108,27 @@ internal sealed partial class BucketCopy
     {
         var write = new BucketWrite(State);
         RemoveFailed(failed, repeat: null, write);
-        foreach (var change in isResolved ? failed : []) Stored.Reports.NoteRepeat(change.Id, write);
+        foreach (var change in failed)
+        {
+            if (isResolved) Stored.Reports.NoteRepeat(change.Id, write);
+            else Stored.Reports.NoteDismissal(change.Id, write);
+        }
         AddFailed(rests, LastId + 1, write);
+        Stored.Commit(write);
+    }
+
+    private void TakeResolutions(SyncReply reply)
+    {
+        var write = new BucketWrite(State);
+        if (!State.IsRecovering) RemoveFailed(_resolvedLines.Expired(), repeat: null, write);
+        foreach (var failed in _resolvedLines.In(reply))
+        {
+            var resolved = write.Changes.GetValueOrDefault(failed.Id) ?? failed;
+            write.Changes[failed.Id] = resolved with { State = ChangeState.Resolved, ResolvedAt = State.Age };
+            write.Reports[failed.Id] = null;
+            if (!_rules.KeepsResolvedChanges) RemoveFailed([failed], repeat: null, write);
+        }
+
         Stored.Commit(write);
     }
 
@@ -111,7 +148,7 @@ internal sealed partial class BucketCopy
         {
             write.Changes[failed.Id] = null;
             if (repeat is not null) Stored.Reports.NoteRepeat(failed.Id, write);
-            if (repeat is null && failed.State != ChangeState.Refused) continue;
+            if (repeat is null && failed.State == ChangeState.Uncertain) continue;
 
             foreach (var later in _outbox.Needing(failed.Id))
             {

@@ -2,25 +2,30 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <content>Servers that take only basic steps, or only version 1. The file does not remember that: it can change any time.</content>
+/// <content>Servers that take only basic steps, or an older version. The file does not remember that: it can change any time.</content>
 internal sealed partial class BucketCopy
 {
+    private const int NewestVersion = 3;
+
     private bool _fallsBack;
     private bool _hasComparedSinceFallback;
-    private bool _usesVersion1;
+    private int _serverVersion = NewestVersion;
 
-    private int Version => _usesVersion1 || !_rules.OffersVersion2 ? 1 : 2;
+    /// <summary>An older version would drop checks that the changes rely on.</summary>
+    public int NeededVersion => State switch { { NeedsVersion3: true } => 3, { NeedsVersion2: true } => 2, _ => 1 };
+
+    private int Version => Math.Min(_serverVersion, _rules switch { { OffersVersion2: false } => 1, { OffersVersion3: false } => 2, _ => 3 });
 
     public void OfferExtendedSteps() => _fallsBack = false;
 
-    public void OfferVersion2() => _usesVersion1 = false;
+    public void OfferNewestVersion() => _serverVersion = NewestVersion;
 
     /// <summary>Takes the answer that the server does not know the version. Returns false if the device has to wait.</summary>
-    public bool FallBackToVersion1()
+    public bool FallBackToOlderVersion()
     {
-        if (Version == 1 || State.NeedsVersion2) return false;
+        if (Version <= NeededVersion) return false;
 
-        _usesVersion1 = true;
+        _serverVersion = Version - 1;
         _newest = null;
         return true;
     }

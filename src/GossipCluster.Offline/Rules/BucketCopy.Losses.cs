@@ -29,7 +29,7 @@ internal sealed partial class BucketCopy
 
         var isLost = Reset is ResetCause.MarkLost or ResetCause.OtherUser;
         var state = isLost
-            ? BucketState.New with { Start = State.Start, LastSync = State.LastSync, Age = State.Age, SendsReports = State.SendsReports }
+            ? StateWithoutMark()
             : State with { Epoch = null };
         var write = new BucketWrite(AfterLoss(state));
         var outcomes = new OutcomeWriter(Stored, write, _random);
@@ -52,6 +52,8 @@ internal sealed partial class BucketCopy
             return Received.Nothing;
         }
 
+        _resolvedLines.Reopen();
+
         // With the lesser epoch, the device still learns of a restore of keys that it has missed.
         long? epoch = State.Epoch is { } known ? Math.Min(known, reply.Epoch) : null;
         write.State = AfterLoss(write.State) with { Epoch = epoch, IsRecovering = true };
@@ -67,6 +69,12 @@ internal sealed partial class BucketCopy
         return received;
     }
 
+    private BucketState StateWithoutMark() => BucketState.New with
+    {
+        Start = State.Start, LastSync = State.LastSync, Age = State.Age, SendsReports = State.SendsReports,
+        Migrations = State.Migrations, NeedsVersion3 = State.Migrations is not null,
+    };
+
     private BucketState AfterLoss(BucketState state) => state with { SavesDocuments = true, LossCount = State.LossCount + 1 };
 
     private void GiveUpMark(OutcomeWriter outcomes, BucketWrite write)
@@ -75,6 +83,7 @@ internal sealed partial class BucketCopy
         var unprocessed = _rules.DoubtsUnsentChanges ? Stored.Unprocessed : [];
         foreach (var change in lost.Concat(unprocessed)) outcomes.Doubt(change);
         foreach (var id in Stored.Kept.Ids) write.Kept[id] = null;
+        RemoveFailed([.. _outbox.Resolved.Values], repeat: null, write);
 
         // A new mark does not know which of these a copy of the file has repeated.
         foreach (var parked in Failed.Where(change => change.IsParked)) write.Changes[parked.Id] = parked with { IsParked = false };

@@ -20,6 +20,7 @@ internal sealed partial class BucketCopy
     {
         if (!ReferenceEquals(request, _newest)) return Received.Nothing;
 
+        if (reply.Migrations is { } migrations) Stored.Versions.Learn(migrations);
         var write = new BucketWrite(StateAfter(request, reply) with { Age = _ageAtOpen + uptime });
         Stored.Reports.Receive(request, reply, write);
         if (request.Mark is not null && write.State.Era != State.Era) return ReceiveNewEra(reply, write);
@@ -35,6 +36,7 @@ internal sealed partial class BucketCopy
         write.State = IsIdle(write, lastSync) ? State : write.State with { LastSync = lastSync };
         var received = CommitAndDescribe(write, outcomes);
 
+        TakeResolutions(reply);
         if (outcomes.HasFoundFork || !CanContinueRun(reply.Outcomes)) EndRun();
         _newest = null;
         _progress = progress;
@@ -55,7 +57,8 @@ internal sealed partial class BucketCopy
             Mark = reply.Mark, Revision = reply.Revision, Epoch = reply.Epoch, UnkeptRevision = State.UnkeptRevision ?? State.Revision,
         };
         if (reply.User is not null) state = state with { User = reply.User };
-        if (request.Version == 2) state = state with { NeedsVersion2 = true, Era = reply.Era, Origin = reply.Origin };
+        if (request.Version > 1) state = state with { NeedsVersion2 = true, Era = reply.Era, Origin = reply.Origin };
+        if (request.Version > 2 && reply.TakesReports) state = state with { NeedsVersion3 = true };
         if (reply.Outcomes is not { } known) return state;
 
         var start = known.Runs.Select(run => run.Start).Append(known.Forgotten).Max();

@@ -67,6 +67,8 @@ internal sealed partial class BucketCopy
             Version = Version,
             Era = State.Era,
             Origin = State.Origin,
+            MigrationCount = Version > 2 ? State.MigrationCount : 0,
+            Open = Version > 2 ? _resolvedLines.NextQuestions() : [],
             Have = State.NeedsVersion2 && asked.Count > 0 ? _haveBudget.Take(new ExpectedDocuments(Stored, uploaded).In(asked)) : [],
         };
         return _newest;
@@ -77,7 +79,7 @@ internal sealed partial class BucketCopy
     {
         if (!State.NeedsVersion2 || Stored.Reports.Count == 0) return null;
 
-        _newest = NextRequest(uploads: false) with { Failed = Stored.Reports.Next() };
+        _newest = NextRequest(uploads: false) with { Failed = Stored.Reports.Next(hasWork: State.NeedsVersion3) };
         return _newest;
     }
 
@@ -133,6 +135,8 @@ internal sealed partial class BucketCopy
             Id = _rules.NamesIds ? change.UniqueId : 0,
             After = _rules.NamesIds ? change.After : 0,
             Repeats = _rules.NamesRepeats ? change.Repeats : null,
+            Replaces = Version > 2 && _rules is { NamesRepeats: true, NamesAllReplaced: true } ? change.Replaces ?? [] : [],
+            Versions = _rules.NamesVersions ? Stored.Versions.RangesOf(change) : [],
             Identities = _rules.NamesIdentities ? change.Identities : null,
             Creates = change.Creates,
         };

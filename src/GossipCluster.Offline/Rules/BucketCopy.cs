@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules.Conflicts;
 
 namespace GossipCluster.Offline.Rules;
 
@@ -16,6 +17,7 @@ internal sealed partial class BucketCopy
     private readonly DeviceRules _rules;
     private readonly ConfirmedTags _confirmed;
     private readonly Outbox _outbox;
+    private readonly ResolvedLines _resolvedLines;
     private readonly TimeSpan _ageAtOpen;
 
     // A run is never continued from the file, because a copy of the file may have used its next numbers.
@@ -30,6 +32,7 @@ internal sealed partial class BucketCopy
         _confirmed = Stored.Confirmed;
         _outbox = Stored.Outbox;
         _progress = new DownloadProgress(_rules);
+        _resolvedLines = new ResolvedLines(Stored);
         _ageAtOpen = State.Age;
         LastSync = State.LastSync;
     }
@@ -169,7 +172,10 @@ internal sealed partial class BucketCopy
     /// <summary>The next change of the run. It is not stored yet.</summary>
     private Change Draft(IReadOnlyList<Step> asked, DateTimeOffset now, IReadOnlyList<Change> replaced)
     {
+        if (!replaced.All(Stored.Versions.MayRepeat)) throw Refusal.OtherVersion.ToException();
+
         var steps = Prepare(asked, putsCreate: replaced is []);
+        ulong[] further = [.. replaced.SelectMany(failed => failed.Lines()).Distinct().Skip(1)];
         long[] follows = _rules.FollowsCreations ? [.. asked.Zip(steps, BasesOf).SelectMany(ids => ids).Distinct()] : [];
         var change = _lastOfRun is { } last
             ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows) { After = last.UniqueId }
@@ -180,12 +186,14 @@ internal sealed partial class BucketCopy
             UniqueId = ChangeIds.Of(change, _random()),
             Starts = Stored.Starts.ForNew(change, Read),
             Repeats = replaced is [var first, ..] ? first.FirstOfLine() : null,
+            Replaces = further is [] ? null : further,
             LostPlace = replaced is [] ? null : replaced[0].LostPlace,
             IsDone = replaced is [{ IsDone: true }, ..],
             IsMerged = replaced is [_, _, ..] or [{ IsMerged: true }],
             AtRestore = State.IsRecovering ? AtRestore.Waiting : AtRestore.None,
         };
         change = new DocumentIdentities(Stored).Name(change, replaced);
+        change = Stored.Versions.Note(change, ViewOf);
         return ChangeLimits.Check(change) is { } excess ? throw excess.ToException() : change;
     }
 

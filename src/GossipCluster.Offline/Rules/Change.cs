@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules.Conflicts;
+using GossipCluster.Offline.Rules.Migrations;
 
 namespace GossipCluster.Offline.Rules;
 
@@ -11,6 +12,9 @@ internal enum ChangeState
     Applied,
     Refused,
     Uncertain,
+
+    /// <summary>Refused, and replaced by a change of the web application. It is refused again if a restore loses that.</summary>
+    Resolved,
 }
 
 /// <summary>What a change was when its cluster was restored. The documents that it needs may come back only later.</summary>
@@ -48,6 +52,15 @@ internal sealed record Change(
     /// <summary>The place that the first change of its line has lost. After a restore, a copy of the file can get it back.</summary>
     public Change? LostPlace { get; init; }
 
+    /// <summary>The first changes of the further lines that it replaces. Null in a file of version 0.6.</summary>
+    public IReadOnlyList<ulong>? Replaces { get; init; }
+
+    /// <summary>The versions of the documents that it was made on, unless they were 0. Only migrated members are listed.</summary>
+    public IReadOnlyList<DocumentVersion>? Versions { get; init; }
+
+    /// <summary>The <see cref="BucketState.Age"/> at which it became <see cref="ChangeState.Resolved"/>.</summary>
+    public TimeSpan ResolvedAt { get; init; }
+
     /// <summary>True if it replaces several failed changes. <see cref="Repeats"/> names only the first.</summary>
     public bool IsMerged { get; init; }
 
@@ -84,7 +97,7 @@ internal sealed record Change(
     public bool HasLostBase { get; init; }
 
     [JsonIgnore]
-    public bool HasFailed => State is ChangeState.Refused or ChangeState.Uncertain;
+    public bool HasFailed => State is ChangeState.Refused or ChangeState.Uncertain or ChangeState.Resolved;
 
     /// <summary>The steps that the device lays over its confirmed documents.</summary>
     [JsonIgnore]
@@ -107,6 +120,9 @@ internal sealed record Change(
     /// <summary>What a repeat of this change names. The number of an uncertain one may belong to another change.</summary>
     public RepeatedChange FirstOfLine() =>
         Repeats ?? (State == ChangeState.Uncertain ? new RepeatedChange(SharedId()) : new RepeatedChange(SharedId(), Run, Number));
+
+    /// <summary>The ids of the first changes of all lines that it stands for.</summary>
+    public IEnumerable<ulong> Lines() => (Replaces ?? []).Prepend(FirstOfLine().Id);
 
     /// <summary>Just what is needed to find it in a mark.</summary>
     public Change Place() => new(Id, Run, Start, Number, MadeAt, Steps: [], Follows: []) { UniqueId = UniqueId, After = After };

@@ -13,6 +13,7 @@ internal static class ChangeLimits
     public const int NameBytesMax = 1_024;
     private const int DepthMax = 32;
     private const int StepsMax = 1_000;
+    private const int ReplacesMax = 1_000;
 
     // A node takes 1 MiB of changes. The rest is for the numbers, ids and needs.
     private const int NamedBytesMax = 1_040_000;
@@ -35,6 +36,7 @@ internal static class ChangeLimits
     /// <summary>Identities name the keys once more, which matters for many long keys.</summary>
     public static Refusal? Check(Change change)
     {
+        if (change.Replaces?.Count > ReplacesMax) return new(Refusal.TooLarge, $"The change replaces more than {ReplacesMax} others.");
         if (change.Steps.Count == 1) return null;
 
         var sent = new SentChange(change.Run, change.Start, change.Number, change.Steps, Needs: [], Refusal: null);

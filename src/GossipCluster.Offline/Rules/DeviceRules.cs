@@ -25,6 +25,27 @@ internal sealed record DeviceRules
     /// <summary>Otherwise it is a device of version 0.5 to the cluster.</summary>
     public bool OffersVersion2 { get; init; } = true;
 
+    /// <summary>Otherwise it is a device of version 0.6 to the cluster.</summary>
+    public bool OffersVersion3 { get; init; } = true;
+
+    /// <summary>Otherwise a waiting change meets a document in another form than the one that it was made for.</summary>
+    public bool NamesVersions { get; init; } = true;
+
+    /// <summary>Otherwise a restored cluster gets a kept change in the form from before a migration.</summary>
+    public bool KeepsVersions { get; init; } = true;
+
+    /// <summary>Otherwise a handler mixes the forms from before and after a migration.</summary>
+    public bool RepeatsOnlyOnSameVersion { get; init; } = true;
+
+    /// <summary>Otherwise the result of a handler counts a change again that the web application has resolved.</summary>
+    public bool NamesAllReplaced { get; init; } = true;
+
+    /// <summary>Otherwise a resolved change vanishes if a restore loses its resolution.</summary>
+    public bool KeepsResolvedChanges { get; init; } = true;
+
+    /// <summary>Otherwise the steps that have no place in the result of a handler vanish.</summary>
+    public bool KeepsRemainders { get; init; } = true;
+
     /// <summary>Otherwise an acknowledged change is not shown until its documents arrive.</summary>
     public bool KeepsStepsUntilDownload { get; init; } = true;
 

@@ -1,18 +1,20 @@
 using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
+using SentWork = GossipCluster.Json.Devices.Requests.SentWork;
 
 namespace GossipCluster.Offline.Rules;
 
 /// <summary>The failed changes that the web application has yet to learn of. They stay if the changes are dismissed.</summary>
 /// <remarks>They travel in requests of their own, so that a report which never passes holds up no change.</remarks>
-internal sealed class FailureReports(Outbox outbox)
+internal sealed class FailureReports(StoredBucket stored)
 {
     private const int RequestReportsMax = 100;
     private const int CountMax = 100_000;
 
     private readonly SortedDictionary<long, FailureReport> _reports = [];
     private readonly RequestBudget<FailureReport> _budget = new(RequestJson.BytesOf);
-    private readonly HashSet<long> _tooLarge = [];
+    // How often a report alone was too large. It then goes without its work, and at last without its steps.
+    private readonly Dictionary<long, int> _tooLarge = [];
 
     // The next request starts behind this place, so that each report gets its turn.
     private long _lastSent;
@@ -37,7 +39,10 @@ internal sealed class FailureReports(Outbox outbox)
         var refusal = failed.Refusal ?? Refusal.Uncertain;
         Step[] steps = [.. failed.Steps.Where(step => !step.OnlyDefaults)];
         write.Reports[failed.Id] =
-            new FailureReport(failed.Id, failed.SharedId(), refusal, failed.MadeAt, steps, IsRepeated: false, failed.IsParked);
+            new FailureReport(failed.Id, failed.SharedId(), refusal, failed.MadeAt, steps, IsRepeated: false, failed.IsParked)
+            {
+                Mark = write.State.Mark,
+            };
     }
 
     public void NoteRepeat(long id, BucketWrite write)
@@ -45,12 +50,25 @@ internal sealed class FailureReports(Outbox outbox)
         if (_reports.TryGetValue(id, out var report)) write.Reports[id] = report with { IsRepeated = true, IsParked = false };
     }
 
-    public List<FailureReport> Next()
+    /// <summary>The report of a change that leaves the file takes along what the application needs to resolve it.</summary>
+    public void NoteDismissal(long id, BucketWrite write)
+    {
+        if (_reports.TryGetValue(id, out var report)) write.Reports[id] = report with { Work = WorkOf(report) };
+    }
+
+    /// <summary>Lets a report that is still due describe the change in its new form.</summary>
+    public void NoteUpgrade(Change upgraded, BucketWrite write)
+    {
+        if (_reports.TryGetValue(upgraded.Id, out var report))
+            write.Reports[upgraded.Id] = report with { Steps = [.. upgraded.Steps.Where(step => !step.OnlyDefaults)] };
+    }
+
+    public List<FailureReport> Next(bool hasWork)
     {
         if (_reports.Keys.All(id => id <= _lastSent)) _lastSent = 0;
 
         var due = _reports.Values.Where(report => report.Place > _lastSent).Take(RequestReportsMax);
-        var sent = _budget.Take(due.Select(report => _tooLarge.Contains(report.Place) ? report with { Steps = [] } : report));
+        var sent = _budget.Take(due.Select(report => ToSend(report, hasWork)));
         if (sent is [.., var last]) _lastSent = last.Place;
         return sent;
     }
@@ -59,7 +77,10 @@ internal sealed class FailureReports(Outbox outbox)
     public bool Shrink(IReadOnlyList<FailureReport> sent, bool isTooLarge)
     {
         _budget.Failed(sent);
-        return isTooLarge && (sent is not [var only] || _tooLarge.Add(only.Place));
+        if (!isTooLarge || sent is not [var only]) return isTooLarge;
+
+        _tooLarge[only.Place] = only.Work is null ? 2 : 1;
+        return only.Steps.Count > 0;
     }
 
     public void Receive(SyncRequest request, SyncReply reply, BucketWrite write)
@@ -77,6 +98,29 @@ internal sealed class FailureReports(Outbox outbox)
         if (_areUnwanted || write.State.SendsReports) return;
 
         write.State = write.State with { SendsReports = true };
-        foreach (var failed in outbox.Failed.Values) Add(failed, write);
+        foreach (var failed in stored.Outbox.Failed.Values) Add(failed, write);
+    }
+
+    private FailureReport ToSend(FailureReport report, bool hasWork)
+    {
+        var bare = report with { Work = null };
+        if (_tooLarge.TryGetValue(report.Place, out var count)) return count > 1 ? bare with { Steps = [] } : bare;
+        if (!hasWork || report.Mark != stored.State.Mark) return bare;
+
+        var whole = report with { Work = report.Work ?? WorkOf(report) };
+        return RequestJson.BytesOf(whole) <= SyncRequest.BytesMax ? whole : bare;
+    }
+
+    /// <summary>Null unless the change is certain to have no effect, and a node can tell it from all its repeats.</summary>
+    private SentWork? WorkOf(FailureReport report)
+    {
+        var failed = stored.Outbox.Failed.GetValueOrDefault(report.Place);
+        if (failed is not { State: ChangeState.Refused, IsParked: false, IsDone: false, LostPlace: null, Starts: not null }) return null;
+        if (failed is { IsMerged: true, Replaces: null } || failed.Refusal?.Error == Refusal.Withdrawn.Error) return null;
+        if (failed.Keys().Any(key => stored.Confirmed.Find(key) is { IsTooLarge: true })) return null;
+
+        var starts = failed.Keys().ToDictionary(key => key, key => stored.Starts.Of(failed, key)?.ToJsonString(), StringComparer.Ordinal);
+        var migrations = stored.State.Migrations?.Where(migration => failed.Keys().Any(migration.Covers)).ToList();
+        return RequestJson.WorkOf(failed, starts) with { Migrations = migrations };
     }
 }

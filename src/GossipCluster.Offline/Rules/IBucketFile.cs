@@ -1,3 +1,4 @@
+using GossipCluster.Json.Devices;
 using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules.Recovery;
@@ -65,6 +66,15 @@ internal sealed record BucketState(ulong? Mark, long Revision, long? Epoch, long
 
     /// <summary>True once the mark has answered in version 2. Version 1 would then drop the checks that changes rely on.</summary>
     public bool NeedsVersion2 { get; init; }
+
+    /// <summary>True once changes rely on the checks of version 3: the bucket has migrations, or its application can resolve.</summary>
+    public bool NeedsVersion3 { get; init; }
+
+    /// <summary>All migrations that the device has heard of. A restored cluster can lack some, but documents of the file do not.</summary>
+    public IReadOnlyList<Migration>? Migrations { get; init; }
+
+    /// <summary>How many migrations the bucket has listed last.</summary>
+    public int MigrationCount { get; init; }
 
     public ulong Era { get; init; }
 

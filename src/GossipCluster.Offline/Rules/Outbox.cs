@@ -8,6 +8,7 @@ internal sealed class Outbox
     private readonly SortedDictionary<long, Change> _waiting = [];
     private readonly SortedDictionary<long, Change> _applied = [];
     private readonly SortedDictionary<long, Change> _failed = [];
+    private readonly SortedDictionary<long, Change> _resolved = [];
     private readonly Dictionary<string, DocumentView> _views = new(StringComparer.Ordinal);
     private readonly SortedSet<(long Needed, long By)> _needs = [];
 
@@ -19,9 +20,12 @@ internal sealed class Outbox
 
     public IReadOnlyDictionary<long, Change> Failed => _failed;
 
+    public IReadOnlyDictionary<long, Change> Resolved => _resolved;
+
     public IReadOnlyDictionary<string, DocumentView> Views => _views;
 
-    public Change? Find(long id) => _waiting.GetValueOrDefault(id) ?? _applied.GetValueOrDefault(id) ?? _failed.GetValueOrDefault(id);
+    public Change? Find(long id) =>
+        _waiting.GetValueOrDefault(id) ?? _applied.GetValueOrDefault(id) ?? _failed.GetValueOrDefault(id) ?? _resolved.GetValueOrDefault(id);
 
     /// <summary>The waiting and failed changes that need a change.</summary>
     public IEnumerable<Change> Needing(long id) => _needs.GetViewBetween((id, 0), (id, long.MaxValue)).Select(need => Find(need.By)!);
@@ -32,15 +36,18 @@ internal sealed class Outbox
     /// <summary>Adds, replaces or (with null) removes a change. A replacement never shows more steps than the old change.</summary>
     public void Store(long id, Change? change)
     {
-        if (_waiting.Remove(id, out var old) || _applied.Remove(id, out old) || _failed.Remove(id, out old)) Strike(old, change);
-        else if (change is { HasFailed: false }) Show(change);
+        if (_waiting.Remove(id, out var old) || _applied.Remove(id, out old) || _failed.Remove(id, out old) || _resolved.Remove(id, out old))
+            Strike(old, change);
+        else if (change is { HasFailed: false })
+            Show(change);
 
         foreach (var needed in old?.Needs() ?? []) _needs.Remove((needed, id));
         if (change is null) return;
 
         Reserve(id);
         foreach (var needed in change.State == ChangeState.Applied ? [] : change.Needs()) _needs.Add((needed, id));
-        if (change.HasFailed) _failed.Add(id, change);
+        if (change.State == ChangeState.Resolved) _resolved.Add(id, change);
+        else if (change.HasFailed) _failed.Add(id, change);
         else if (change.State == ChangeState.Applied) _applied.Add(id, change);
         else _waiting.Add(id, change);
     }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Offline.Rules.Conflicts;
+using GossipCluster.Offline.Rules.Migrations;
 using GossipCluster.Offline.Rules.Recovery;
 
 namespace GossipCluster.Offline.Rules;
@@ -17,7 +18,8 @@ internal sealed class StoredBucket
         Kept = new KeptChanges(file, rules);
         Saved = new SavedVersions(file);
         Starts = new StartDocuments(Outbox);
-        Reports = new FailureReports(Outbox);
+        Reports = new FailureReports(this);
+        Versions = new ChangeVersions(this);
         Remember(file.Load());
     }
 
@@ -38,6 +40,8 @@ internal sealed class StoredBucket
     public SavedVersions Saved { get; }
 
     public StartDocuments Starts { get; }
+
+    public ChangeVersions Versions { get; }
 
     /// <summary>The changes that the mark has yet to process, in the order of their upload.</summary>
     public IEnumerable<Change> Unprocessed =>

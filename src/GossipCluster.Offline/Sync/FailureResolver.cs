@@ -3,10 +3,11 @@ using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
+using GossipCluster.Offline.Rules.Migrations;
 
 namespace GossipCluster.Offline.Sync;
 
-/// <summary>Repeats parked changes, and calls the handlers of conflicts. The application hears only of the failures that stay.</summary>
+/// <summary>Repeats parked and migrated changes, and calls handlers. The application hears only of the failures that stay.</summary>
 internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvider clock)
 {
     private readonly ConflictHandlers _handlers = new();
@@ -15,6 +16,8 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
     private readonly HashSet<long> _declined = [];
     private readonly SortedSet<long> _untold = [];
     private bool _hasNewHandler;
+
+    public ChangeUpgrader Upgrader { get; } = new(bucket, copy);
 
     public bool HasHandler(string name) => !_handlers.IsEmpty && _handlers.For(name) is not null;
 
@@ -27,7 +30,8 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
     /// <summary>Takes the events of a reply, and returns those that need not wait for <see cref="Run"/>.</summary>
     public Received HoldBack(Received received)
     {
-        var mayPass = received.Failed.ToLookup(change => change.IsParked || !_handlers.IsEmpty || MayAgree(change));
+        var hasMigrations = received.Failed.Count > 0 && copy.Use(rules => rules.State.Migrations is not null);
+        var mayPass = received.Failed.ToLookup(change => change.IsParked || !_handlers.IsEmpty || hasMigrations || MayAgree(change));
         _untold.UnionWith(mayPass[true].Select(change => change.Id));
         return received with { Failed = [.. mayPass[false]] };
     }
@@ -36,9 +40,11 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
     public Received Run(CancellationToken cancel)
     {
         if (Interlocked.Exchange(ref _hasNewHandler, false)) _declined.Clear();
-        if (!copy.Use(rules => rules.IsUpToDate)) return Received.Nothing;
+        if (!copy.Use(rules => rules.IsUpToDate && (rules.State.Migrations is null || !new MigratedChanges(rules).MayGrow)))
+            return Received.Nothing;
 
-        List<Change?> made = [];
+        Upgrader.Run(cancel);
+        List<Change?> made = [.. copy.Use(rules => new MigratedChanges(rules).RepeatAll(clock.GetUtcNow()))];
         foreach (var id in copy.Use(rules => rules.ParkedIds()).TakeWhile(_ => !cancel.IsCancellationRequested))
         {
             made.Add(copy.Use(rules => rules.RepeatParked(id, clock.GetUtcNow())));

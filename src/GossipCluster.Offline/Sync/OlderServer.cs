@@ -6,7 +6,7 @@ namespace GossipCluster.Offline.Sync;
 /// <summary>What a device offers, and can do without.</summary>
 internal enum Offer
 {
-    Version2,
+    Version,
     ExtendedSteps,
 }
 
@@ -16,7 +16,7 @@ internal sealed record OlderServer(Offer Lacks, GossipClusterException Failure)
     /// <summary>Null if the failure has another cause.</summary>
     public static OlderServer? Of(SyncRequest request, GossipClusterException failure) => failure.Title switch
     {
-        Refusal.UnsupportedVersion when request.Version == 2 => new OlderServer(Offer.Version2, failure),
+        Refusal.UnsupportedVersion when request.Version > 1 => new OlderServer(Offer.Version, failure),
         Refusal.BadSync when request.IsExtended => new OlderServer(Offer.ExtendedSteps, failure),
         _ => null,
     };

@@ -25,7 +25,7 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
     public async Task RunAsync(CancellationToken cancel)
     {
         copy.Use(rules => rules.OfferExtendedSteps());
-        copy.Use(rules => rules.OfferVersion2());
+        copy.Use(rules => rules.OfferNewestVersion());
         var lastId = copy.Use(rules => rules.LastId);
         var isDone = false;
         while (!isDone)
@@ -89,8 +89,11 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
     /// <summary>Leaves out what the server lacks, for the rest of the round.</summary>
     private void FallBack(Offer lacked, GossipClusterException failure)
     {
-        if (lacked == Offer.Version2 && !copy.Use(rules => rules.FallBackToVersion1()))
-            throw failure.Saying($"This file has synced with version 0.6, and waits until the server has that again. {failure.Sentence}");
+        if (lacked == Offer.Version && !copy.Use(rules => rules.FallBackToOlderVersion()))
+        {
+            var release = copy.Use(rules => rules.NeededVersion) > 2 ? "0.7" : "0.6";
+            throw failure.Saying($"This file has synced with version {release}, and waits until the server has that again. {failure.Sentence}");
+        }
         if (lacked == Offer.ExtendedSteps && !copy.Use(rules => rules.FallBack()))
             _uploadError = failure.Saying($"A decimal increment waits until the server takes extended steps. {failure.Sentence}");
     }

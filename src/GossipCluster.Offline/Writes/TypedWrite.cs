@@ -138,9 +138,11 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     public TypedWrite Recreating() =>
         this with { FitTo = shown => [.. (FitToAny ?? FitTo)(shown).Select(step => step with { Recreates = true })] };
 
-    /// <summary>A stored default can be the mark by which a class knows that it has converted a document.</summary>
+    /// <summary>A stored default can be the mark by which a class knows that it has converted a document, or hide what a setter does.</summary>
     private static IReadOnlyDictionary<string, JsonNode?> ConstantsOf(Type type, DocumentJson json) =>
-        json.ClassOf(type).MayConvertOnRead ? ReadOnlyDictionary<string, JsonNode?>.Empty : json.ConstantsOf(type);
+        json.ClassOf(type) is var stored && (stored.MayConvertOnRead || Array.Exists(stored.Members, member => member.HasSetterLogic))
+            ? ReadOnlyDictionary<string, JsonNode?>.Empty
+            : json.ConstantsOf(type);
 
     /// <summary>Outside elements, a difference guards a scalar if the object around it was assigned.</summary>
     private static string[] AssignedBy(IReadOnlyList<EditStep> steps)

@@ -20,6 +20,8 @@ internal enum Nesting
 /// <param name="Traits">Its members.</param>
 internal sealed partial record Blueprint(int Seed, string Kind, Nesting Nesting, string Options, IReadOnlyList<Trait> Traits)
 {
+    private const string VersionMember = "«public int FormVersion { get; set; }»";
+
     private static readonly string[] AllOptions =
     [
         string.Empty,
@@ -77,6 +79,7 @@ internal sealed partial record Blueprint(int Seed, string Kind, Nesting Nesting,
                     Create = v => Parts.On(new Document(), h => { {{Newer(NewerFills())}} return h; }),
                     CreateOlder = Older.{{name}}.Entry.Create,
                     Show = x => { var h = {{Path}}; return Show({{string.Join(", ", Traits.Select(trait => trait.Shown))}}); },
+                    Version = x => x.FormVersion,
                     Changes = [{{string.Join(",\n", Traits.SelectMany(trait => trait.Changes.Select(one => ChangeOf(trait, one, name))))}}],
                     Conditions = [{{string.Join(",\n", Conditions())}}],
                     Unique = [{{string.Join(", ", UniqueMembers())}}],
@@ -123,11 +126,12 @@ internal sealed partial record Blueprint(int Seed, string Kind, Nesting Nesting,
             {
                 public {{name}}() { }
                 public int Id { get; set; }
+                {{(Nesting == Nesting.Root ? VersionMember : null)}}
                 {{string.Join('\n', members).Replace("SET", IsImmutable ? "init" : "set")}}
                 {{callback}}
             }
             {{(Nesting == Nesting.Subclass ? $"[JsonDerivedType(typeof(Holder), \"holder\")] public abstract {Kind} Base;" : null)}}
-            {{(part is null ? null : $"public class Document {{ public {part} }}")}}
+            {{(part is null ? null : $"public class Document {{ public {part} {VersionMember} }}")}}
             public static class Parts
             {
                 public static Document On(Document x, Func<{{name}}, {{name}}> change)

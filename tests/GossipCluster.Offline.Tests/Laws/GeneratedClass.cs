@@ -37,6 +37,8 @@ public sealed class GeneratedClass<T, TOlder> : GeneratedClass
 
     public required Func<T, string> Show { get; init; }
 
+    public required Expression<Func<T, long?>> Version { get; init; }
+
     public required IReadOnlyList<GeneratedChange<T, TOlder>> Changes { get; init; }
 
     public required IReadOnlyList<(string Trait, Func<int, Expression<Func<T, bool>>> For)> Conditions { get; init; }

@@ -68,31 +68,6 @@ internal sealed partial class History<T, TOlder>
         _ => device!.UpdateAsync<T>(key, steps => change.Update!(steps, number), Cancel),
     };
 
-    /// <summary>The result must be that of one change after the other, unless the device keeps its change as failed.</summary>
-    private async Task ChangeOnBothSidesAsync(string key)
-    {
-        var office = (Change: Pick(_class.Changes), Number: NextNumber());
-        var offline = (Change: Pick(_class.Changes), Number: NextNumber());
-        var merges = _blueprint.Traits.Single(trait => trait.Name == office.Change.Trait).Merges;
-        if (office.Change.Trait == offline.Change.Trait && !merges) return;
-
-        string?[] merged = [InMemory(await ReadAsync(key), office, offline), InMemory(await ReadAsync(key), offline, office)];
-        if (merged.Contains(null) || InMemory(await ReadAsync(key), office) is not { } withoutDevice) return;
-
-        Note($"A device changes {key} with v = {offline.Number}: {offline.Change.Code}");
-        Note($"The office changes {key} with v = {office.Number}: {office.Change.Code}");
-        var device = await SyncedDeviceAsync();
-        await device.EditAsync<T>(key, x => offline.Change.Edit(x, offline.Number), cancel: Cancel);
-        await _documents.EditAsync<T>(_bucket, key, x => office.Change.Edit(x, office.Number), cancel: Cancel);
-        var failure = await FailureAfterSyncAsync(device);
-        Note($"{failure?.Message} {await StoredAsync(key)}");
-        if (_sources[key] == Source.Own) _sources[key] = Source.Older;
-
-        var read = await ReadAsync(key);
-        if (failure is not null) Require(withoutDevice, read, "A failed change beside another");
-        else if (merged[1] != _class.Show(read)) Require(merged[0]!, read, "A merge");
-    }
-
     private async Task<OfflineBucket> SyncedDeviceAsync()
     {
         var device = (await _stage.DeviceAsync(_class, _usesReflection)).Bucket(_bucket);

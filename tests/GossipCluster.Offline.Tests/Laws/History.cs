@@ -105,7 +105,7 @@ internal sealed partial class History<T, TOlder>
         _stage.CallCount++;
         var choice = _random.Next(10);
         if (choice < 2 && _class.Conditions.Count > 0) await QueryAsync();
-        else if (choice == 2 && _type == Stage.Atomic) await ChangeOnBothSidesAsync(Pick(Keys));
+        else if (choice < 5 && _type == Stage.Atomic) await ChangeOnBothSidesAsync(Pick(Keys));
         else await ChangeAsync(Pick(Keys), Pick(_class.Changes));
 
         if (_hasUnique) await RequireUniqueAsync();

@@ -1,4 +1,5 @@
 using System.Globalization;
+using GossipCluster.Extensions;
 using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Offline.Tests.Laws;
@@ -10,7 +11,12 @@ public sealed class LawTests : DeviceTest
     private const int ClassesAtOnce = 20;
     private const double RefusedShareMax = 0.02;
 
+    private readonly Office _office;
     private int _deviceCount;
+
+    public LawTests() => _office = new Office(access => Access = access);
+
+    protected override Func<OfflineFailure, CancellationToken, Task> OnFailedChange => (failure, _) => _office.TakeAsync(failure);
 
     [Slow]
     [Fact]
@@ -18,7 +24,7 @@ public sealed class LawTests : DeviceTest
     {
         await Cluster.AddKeyIndexAsync(Cancel);
         await Node.Client.Documents.AddKeyIndexAsync(Cancel);
-        var stage = new Stage(Node.Client, OpenDeviceAsync, Cancel);
+        var stage = new Stage(Node.Client, OpenDeviceAsync, _office, Cancel);
         var historyCount = Setting("HISTORIES", 20);
         var blueprints = Enumerable.Range(Setting("FIRST_SEED", 1), Setting("CLASSES", 40)).Select(Blueprint.Of);
 

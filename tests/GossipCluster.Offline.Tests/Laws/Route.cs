@@ -12,6 +12,17 @@ internal enum Route
     DeviceUpdate,
 }
 
+/// <summary>How a waiting change meets that of the office.</summary>
+internal enum Meeting
+{
+    Upload,
+    Handler,
+    Migration,
+
+    /// <summary>The endpoint refuses the change, and the office merges it.</summary>
+    Office,
+}
+
 /// <summary>Who has stored a document. That decides how much a query can know of it.</summary>
 internal enum Source
 {

@@ -5,8 +5,9 @@ namespace GossipCluster.Offline.Tests.Laws;
 /// <summary>The cluster and the device on which histories run, and the count of their calls.</summary>
 /// <param name="store">It has the types <see cref="Plain"/> and <see cref="Atomic"/>, each with the index of keys.</param>
 /// <param name="openDevice">Opens a new device for <see cref="Atomic"/>.</param>
+/// <param name="office">The endpoint of those devices.</param>
 /// <param name="cancel">Ends the test.</param>
-internal sealed class Stage(IGossipCluster store, Func<OfflineOptions, Task<OfflineCopy>> openDevice, CancellationToken cancel)
+internal sealed class Stage(IGossipCluster store, Func<OfflineOptions, Task<OfflineCopy>> openDevice, Office office, CancellationToken cancel)
 {
     public const string Plain = "documents";
     public const string Atomic = "shops";
@@ -15,6 +16,8 @@ internal sealed class Stage(IGossipCluster store, Func<OfflineOptions, Task<Offl
     private int _names;
 
     public CancellationToken Cancel => cancel;
+
+    public Office Office => office;
 
     public int CallCount { get; set; }
 

@@ -206,7 +206,7 @@ internal static class Traits
             Run("h.Open.Add(new() { Id = v, Size = 1 }); «h.Open[^1].Photo = Word(v);»"),
             Run("if (h.Open.Count > 0) { h.Done.Add(h.Open[0]); h.Open.RemoveAt(0); }"),
             Run("if (h.Open.Count > 0) h.Open[0].Size = v;"),
-            Run("if (h.Done.Count > 0) { h.Open.Insert(0, h.Done[^1]); h.Open[0].Size++; h.Done.RemoveAt(h.Done.Count - 1); }"))
+            Run("if (h.Done.Count * h.Open.Count > 0) { h.Open.Insert(0, h.Done[^1]); h.Open[0].Size++; h.Done.RemoveAt(h.Done.Count - 1); }"))
         {
             Merges = true,
         },

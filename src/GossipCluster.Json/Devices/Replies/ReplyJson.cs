@@ -33,10 +33,13 @@ internal static class ReplyJson
         return null;
     }
 
+    public static Migration[] MigrationsIn(JsonElement reply) =>
+        List(reply, "migrations", one => new Migration(Text(one, "member"), Number(one, "to"), Text(one, "prefix")));
+
     private static SyncReply ReplyOf(JsonElement reply)
     {
         var version = Member(reply, "version").GetInt32();
-        if (version is not (1 or 2)) throw new FormatException("It has another version.");
+        if (version is < 1 or > Requests.SyncRequest.VersionMax) throw new FormatException("It has another version.");
 
         var outcomes = reply.TryGetProperty("outcomes", out var mark) ? OutcomesOf(mark) : null;
         var ranges = List(reply, "ranges", AnswerOf);
@@ -46,6 +49,8 @@ internal static class ReplyJson
             Era = OptionalHash(reply, "era") ?? 0,
             Origin = OptionalHash(reply, "origin") ?? 0,
             TakesReports = Flag(reply, "reports"),
+            Migrations = reply.TryGetProperty("migrations", out _) ? MigrationsIn(reply) : null,
+            Resolved = List(reply, "resolved", HashOf),
         };
     }
 

@@ -14,6 +14,12 @@ internal sealed record SyncReply(ulong Mark, long Revision, long Epoch, Outcomes
     /// <summary>True if the web application wants reports of failed changes, and has taken those of the request.</summary>
     public bool TakesReports { get; init; }
 
+    /// <summary>The migrations of the bucket; null if the device knows them. With them, no change was processed.</summary>
+    public IReadOnlyList<Migration>? Migrations { get; init; }
+
+    /// <summary>Those of <see cref="Requests.SyncRequest.Open"/> that another change has replaced.</summary>
+    public IReadOnlyList<ulong> Resolved { get; init; } = [];
+
     /// <summary>Stands for the user who was signed in. Null from an endpoint of version 0.6.</summary>
     public string? User { get; init; }
 }

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Unicode;
@@ -8,13 +7,12 @@ using System.Text.Unicode;
 namespace GossipCluster.Json.Devices.Requests;
 
 /// <summary>The request of a device (docs/reference/offline-protocol.md). Device, application and node all use this form.</summary>
-/// <remarks>Unknown and duplicate members are errors, so a newer node cannot find anything that the application has not seen.</remarks>
-internal sealed partial record SyncRequest(
+internal sealed record SyncRequest(
     int Version, string Device, Hex? Mark = null, long Revision = 0, long? Epoch = null,
     IReadOnlyList<SentChange>? Changes = null, IReadOnlyList<AskedRange>? Ranges = null,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Wait = 0)
 {
-    public const int VersionMax = 2;
+    public const int VersionMax = 3;
     public const int BytesMax = (1 << 20) + (256 << 10);
     public const int ChangesMax = 1000;
     public const int FailuresMax = 100;
@@ -24,19 +22,7 @@ internal sealed partial record SyncRequest(
     private const int WaitingBytesMax = 4 << 10;
     private const int ShownPathLengthMax = 100;
 
-    private static readonly Json Form = new(new JsonSerializerOptions
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.SnakeCaseLower,
-        DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        AllowDuplicateProperties = false,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-
-        // A change that is too deep is refused by itself, later. Here it is only skipped, which takes one bit for each level.
-        MaxDepth = BytesMax,
-    });
+    private static RequestForms Form => RequestForms.Strict;
 
     /// <summary>True if the changes may have extended steps. Version 0.5 refuses this member, and so never passes them on.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -48,6 +34,13 @@ internal sealed partial record SyncRequest(
 
     /// <summary>The tags of documents that the device can produce by itself.</summary>
     public IReadOnlyList<Hex>? Have { get; init; }
+
+    /// <summary>How many migrations of the bucket the device knows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Migrations { get; init; }
+
+    /// <summary>The first changes of refused lines. The reply says which of them are resolved.</summary>
+    public IReadOnlyList<Hex>? Open { get; init; }
 
     /// <summary>For the application, which does not pass it on.</summary>
     public IReadOnlyList<SentFailure>? Failed { get; init; }
@@ -128,6 +121,9 @@ internal sealed partial record SyncRequest(
         { Ranges: { } ranges } when ranges.Any(range => (range?.Sum is null) == (range?.Tags is null)) =>
             "Each range must have either sum or tags.",
         { Version: 1 } when !request.FitsVersion1() => "The request has members of version 2, but names version 1.",
+        { Version: < 3 } when !request.FitsVersion2() => $"The request has members of version 3, but names version {request.Version}.",
+        { Changes: { } changes } when changes.Any(change => change.Versions?.Any(range => range is null) == true) =>
+            "versions must list objects.",
         { Changes: { } changes } when changes.Any(change => (change.Repeats?.Run is null) != (change.Repeats?.Number is null)) =>
             "repeats must have both run and number, or neither.",
         { Failed: { } failed } when failed.Count > FailuresMax || failed.Any(failure => failure is null) =>
@@ -138,13 +134,8 @@ internal sealed partial record SyncRequest(
     private bool FitsVersion1() =>
         this is { Era: null, Origin: null, Have: null, Failed: null } && (Changes ?? []).All(change => change.FitsVersion1());
 
-    [JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]
-    private sealed record Versioned(int Version);
-
-    [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
-    [JsonSerializable(typeof(SyncRequest))]
-    [JsonSerializable(typeof(Versioned))]
-    private sealed partial class Json : JsonSerializerContext;
+    private bool FitsVersion2() => this is { Migrations: 0, Open: null }
+        && (Changes ?? []).All(change => change.FitsVersion2()) && (Failed ?? []).All(failure => failure?.Work is null);
 }
 
 /// <summary>What a device has in one range.</summary>

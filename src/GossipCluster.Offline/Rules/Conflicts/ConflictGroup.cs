@@ -38,6 +38,9 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
         return conflicts;
     }
 
+    /// <summary>True if a repeat of the steps would undo a later change of the device.</summary>
+    public bool IsOvertaken() => Steps.Select(step => step.Key).Distinct(StringComparer.Ordinal).Any(IsOvertaken);
+
     /// <summary>The steps that the new change takes over. So the rest of a transaction still takes effect with the result.</summary>
     public IEnumerable<Step> StepsBeside(List<DocumentConflict> conflicts) =>
         Steps.Where(step => step.Kind == StepKind.Number || !conflicts.Exists(conflict => conflict.Key == step.Key));
@@ -53,6 +56,10 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
 
     private static bool RemovesElement(EditStep part) =>
         part.Kind == EditKind.Remove && ElementMatch.IsToken(part.Pointer.AsSpan(part.Pointer.LastIndexOf('/') + 1));
+
+    /// <summary>Such an edit also stores what its class has converted on reading, and what is unchanged beside that.</summary>
+    private static bool IsRewrite(Step step) =>
+        PartsOf(step) is var parts && parts.Any(part => part is { Kind: EditKind.Expect, Pointer: [] }) && parts.Any(part => part.IsWrite);
 
     private static JsonObject Copy(JsonNode document) => document.DeepClone().AsObject();
 
@@ -109,7 +116,7 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
     private IEnumerable<RefusedWrite> WritesOf(Change change, string key) =>
         from entry in change.StepsOn(key).Index()
         where !entry.Item.OnlyDefaults && entry.Item.Kind != StepKind.Number
-        let before = entry.Item.Kind == StepKind.Put
+        let before = entry.Item.Kind == StepKind.Put || IsRewrite(entry.Item)
             ? StartDocuments.Replay(stored.Starts.Of(stored.Outbox.Failed[change.Id], key), change.StepsOn(key).Take(entry.Index))
             : null
         select new RefusedWrite(change, entry.Item, OverwrittenAfter(change, key), before);

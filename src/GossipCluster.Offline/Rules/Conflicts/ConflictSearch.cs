@@ -19,7 +19,7 @@ internal sealed class ConflictSearch(StoredBucket stored, Predicate<Step> hasHan
         var write = new BucketWrite(stored.State);
         foreach (var change in stored.Outbox.Failed.Values.Where(change => change is { IsParked: false, Attempts: < Change.AttemptsMax }))
         {
-            var isConflict = change.Refusal?.Error is Problem.GuardFailed or Problem.DocumentMismatch;
+            var isConflict = change.Refusal?.Error is Problem.GuardFailed or Problem.DocumentMismatch or Refusal.Migrated;
             if (isConflict && change.Identities?.Keys.All(stored.Exists) == false)
                 write.Changes[change.Id] = change with { Attempts = Change.AttemptsMax };
         }
@@ -81,6 +81,14 @@ internal sealed class ConflictSearch(StoredBucket stored, Predicate<Step> hasHan
         ];
     }
 
+    public bool MayBeSame(Change change, string key) =>
+        DocumentIdentities.Find(change.Identities, key) is not { } named || _identities.Of(key) == named;
+
+    /// <summary>The kept changes from one on, by their keys.</summary>
+    public ILookup<string, Change> AppliedFrom(long id) => stored.Kept.From(id)
+        .SelectMany(change => change.Keys(), (change, key) => (change, key))
+        .ToLookup(entry => entry.key, entry => entry.change, StringComparer.Ordinal);
+
     private static int FittingCountOf(List<Change> changes)
     {
         var steps = 0;
@@ -119,20 +127,13 @@ internal sealed class ConflictSearch(StoredBucket stored, Predicate<Step> hasHan
 
     private bool MayResolve(Change change)
     {
-        if (change is not { Refusal.Error: var error, HasLostBase: false }) return false;
+        if (change is not { Refusal.Error: var error, HasLostBase: false } || !stored.Versions.MayRepeat(change)) return false;
 
         // A guard of the application, such as a least stock, decides about its whole transaction. No handler overrules it.
         if (change.Steps.Any(step => step is { Kind: StepKind.Edit, OnlyDefaults: false, Class: null })) return false;
         if (error == Refusal.FollowsRefused.Error) return change.Keys().All(key => !stored.Exists(key) || MayBeSame(change, key));
         if (!change.Keys().All(key => MayBeSame(change, key))) return false;
 
-        return error is Problem.GuardFailed or Problem.DocumentMismatch;
+        return error is Problem.GuardFailed or Problem.DocumentMismatch or Refusal.Migrated;
     }
-
-    private bool MayBeSame(Change change, string key) =>
-        DocumentIdentities.Find(change.Identities, key) is not { } named || _identities.Of(key) == named;
-
-    private ILookup<string, Change> AppliedFrom(long id) => stored.Kept.From(id)
-        .SelectMany(change => change.Keys(), (change, key) => (change, key))
-        .ToLookup(entry => entry.key, entry => entry.change, StringComparer.Ordinal);
 }

@@ -9,7 +9,7 @@ namespace GossipCluster.Offline.Rules.Conflicts;
 /// <param name="Change">Its change.</param>
 /// <param name="Step">The step.</param>
 /// <param name="Overwritten">The pointers that later, applied changes of the device have assigned.</param>
-/// <param name="Replaced">For a put, the document that the device had before it.</param>
+/// <param name="Replaced">The document before it, if its steps mean something only there: for a put, or a rewrite by a class.</param>
 internal sealed record RefusedWrite(Change Change, Step Step, IReadOnlyList<string> Overwritten, JsonObject? Replaced = null)
 {
     /// <summary>True if a repeat of the step would undo a later change.</summary>
@@ -34,20 +34,29 @@ internal sealed record DocumentConflict(
 {
     /// <summary>Runs all writes that still have a place on the present document.</summary>
     /// <param name="editsBetween">Turns a put into edits, so that it keeps the changes of others. Only the class knows its sums.</param>
+    /// <param name="asWritten">Gives a document the form that the class writes, so that a step of the class means the same in all.</param>
     /// <param name="isKnown">False for a pointer that the class does not read, so that the result of a handler would lack it.</param>
     public (JsonObject Merged, List<LeftPart> Left) Merge(
-        Func<JsonObject, JsonObject, IEnumerable<Step>> editsBetween, Predicate<string> isKnown)
+        Func<JsonObject, JsonObject, IEnumerable<Step>> editsBetween, Func<JsonObject, JsonObject> asWritten, Predicate<string> isKnown)
     {
-        var draft = new DocumentDraft(Present.DeepClone().AsObject());
+        var draft = new DocumentDraft(Writes.Any(write => write.Replaced is not null) ? asWritten(Present) : Present.DeepClone().AsObject());
         List<LeftPart> left = [];
         foreach (var write in Writes)
         {
-            var steps = write.Replaced is { } before ? editsBetween(before, write.Step.Parse()) : [write.Step];
-            foreach (var step in steps.Where(step => !step.OnlyDefaults))
+            foreach (var step in StepsOf(write).Where(step => !step.OnlyDefaults))
                 left.AddRange(Apply(draft, write with { Step = step }, isKnown).Select(part => new LeftPart(write, part)));
         }
 
         return (draft.Document!, left);
+
+        IEnumerable<Step> StepsOf(RefusedWrite write)
+        {
+            if (write.Replaced is not { } before) return [write.Step];
+
+            var after = StartDocuments.Replay(before.DeepClone().AsObject(), [write.Step])!;
+            var unknown = write.Step.Kind == StepKind.Edit ? write.Step.ParseEdit().Steps.Where(part => part.IsWrite && !isKnown(part.Pointer)) : [];
+            return [.. editsBetween(asWritten(before), after), Step.Edit(Key, EditStep.JsonOf(unknown))];
+        }
     }
 
     /// <summary>One missing element does not cost the rest of its edit. Returns the parts that do not fit.</summary>

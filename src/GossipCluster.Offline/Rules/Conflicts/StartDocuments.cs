@@ -65,10 +65,29 @@ internal sealed class StartDocuments(Outbox outbox)
         return Replay(first, earlier.SelectMany(one => one.StepsOn(key)));
     }
 
-    /// <summary>Gives a text to each change whose predecessor is applied or deleted by a write.</summary>
+    /// <summary>The starts of changes that are in order. Each is valid only until the next one, so a series is replayed once.</summary>
+    public IEnumerable<(Change Change, Dictionary<string, JsonObject?> Starts)> OfAll(IEnumerable<Change> changes)
+    {
+        Dictionary<(long Id, string Key), JsonObject?> results = [];
+        foreach (var change in changes)
+        {
+            var starts = change.Keys().ToDictionary(key => key, key => StartOf(change, key), StringComparer.Ordinal);
+            yield return (change, starts);
+
+            foreach (var (key, start) in starts.Where(one => _successors.ContainsKey((change.Id, one.Key))))
+                results[(change.Id, key)] = Replay(start, change.StepsOn(key));
+        }
+
+        JsonObject? StartOf(Change change, string key) =>
+            results.Remove((change.Starts?.GetValueOrDefault(key)?.After ?? 0, key), out var result) ? result : Of(change, key);
+    }
+
+    /// <summary>Gives a text to each change whose predecessor is applied, deleted or upgraded by a write.</summary>
     public void HandOver(BucketWrite write)
     {
-        var leaving = write.Changes.Where(row => row.Value?.Starts is null).Select(row => outbox.Find(row.Key)).OfType<Change>().ToList();
+        var leaving = write.Changes.Keys.Select(outbox.Find).OfType<Change>()
+            .Where(old => write.Changes[old.Id] is not { Starts: not null } next || !ReferenceEquals(next.Steps, old.Steps))
+            .ToList();
         foreach (var (id, key) in leaving.SelectMany(change => change.Keys(), (change, key) => (change.Id, key)))
         {
             if (!_successors.TryGetValue((id, key), out var nextId)) continue;

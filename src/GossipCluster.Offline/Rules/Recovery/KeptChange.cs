@@ -28,6 +28,7 @@ internal sealed record KeptChange(TimeSpan Age, long Bytes, Change? Change)
         Follows = [],
         Behind = null,
         Starts = null,
+        Versions = null,
         Identities = null,
         Creates = null,
     };

@@ -21,6 +21,9 @@ internal sealed class KeptChanges(IBucketFile file, DeviceRules rules)
     public Change? After(BucketWrite write, long id) =>
         write.Kept.TryGetValue(id, out var written) ? written?.Change : file.KeptChanges(id, id).SingleOrDefault();
 
+    /// <summary>A kept change with other content, and the same age.</summary>
+    public KeptChange Corrected(Change change) => KeptChange.Of(change, _sizes[change.Id].Age);
+
     public void Store(long id, KeptChange? kept)
     {
         if (_sizes.Remove(id, out var old)) _bytes -= old.Bytes;

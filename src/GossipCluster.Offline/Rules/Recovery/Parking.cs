@@ -23,7 +23,7 @@ internal sealed class Parking(StoredBucket stored)
         if (lacksDocument) return failed.AtRestore != AtRestore.None;
 
         // For a change that has never been applied, these are ordinary conflicts. An older copy of the file sends 'uncertain'.
-        var mayFitLater = error is Problem.GuardFailed or Problem.DocumentMismatch || error == Refusal.Uncertain.Error;
+        var mayFitLater = error is Problem.GuardFailed or Problem.DocumentMismatch or Refusal.Migrated || error == Refusal.Uncertain.Error;
         return mayFitLater && failed.AtRestore == AtRestore.Applied;
     }
 

@@ -7,6 +7,7 @@ using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Json.Devices.Requests;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
@@ -17,6 +18,8 @@ namespace GossipCluster.Node.Http.Devices;
 /// <summary>What operators do with the devices of a bucket.</summary>
 internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
 {
+    private const int MigrationBytesMax = 16 << 10;
+
     private static readonly Refusal UnknownDevice = new(404, "unknown-device", "This user has no such device in the bucket.");
 
     private static readonly Refusal BadDevice =
@@ -24,6 +27,12 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
 
     private static readonly Refusal NoRestore =
         new(409, "no-restore", "A cluster takes records about devices only while a backup of another cluster is restored into it.");
+
+    private static readonly Refusal BadMigration =
+        new(400, "bad-migration", "A migration is an object with the string member and the number to. It can have the string prefix.");
+
+    private static readonly Refusal TooManyMigrations =
+        new(409, "too-many-migrations", $"An atomic bucket can have {DeviceLimits.MigrationsMax} migrations.");
 
     private static readonly Refusal BadRecords = Refusal.BadParameter("'records' must be objects with 'record' and 'content' in base64.");
 
@@ -33,6 +42,10 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         data.MapPost($"{SharedBucket.Route}/devices", RestoreAsync);
         data.MapDelete($"{SharedBucket.Route}/devices", (Delegate)ForgetAsync).WithQuery("user", "device");
         data.MapPost($"{SharedBucket.Route}/restores", (Delegate)NoteRestoreAsync);
+        data.MapRead($"{SharedBucket.Route}/migrations", ListMigrationsAsync);
+        data.MapPost($"{SharedBucket.Route}/migrations", (Delegate)NoteMigrationAsync)
+            .WithExamples(("to version 1", """{"member":"version","to":1,"prefix":"job/"}"""));
+        data.MapPost($"{SharedBucket.Route}/resolutions", (Delegate)ResolveAsync).WithQuery("user");
     }
 
     /// <summary>List the devices of a bucket</summary>
@@ -88,6 +101,44 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         if (restore.Complaint is { } complaint) return Refusal.BadParameter(complaint);
 
         return await DecideAsync<RosterChange>(http, restore, _ => Results.NoContent());
+    }
+
+    /// <summary>List the migrations of a bucket</summary>
+    internal Task<IResult> ListMigrationsAsync(HttpContext http) =>
+        DecideAsync<MigrationList>(http, new NoteMigration(Added: null), SyncAnswer.Of);
+
+    /// <summary>Tell the devices of a bucket that a migration begins</summary>
+    /// <remarks>
+    /// Send this before the first write. A waiting change is then refused if the `member` of its document has passed the version `to`.
+    /// `MigrateAsync` of the .NET client does that.
+    /// </remarks>
+    internal async Task<IResult> NoteMigrationAsync(HttpContext http)
+    {
+        if (!http.Request.HasJsonContentType()) return Refusal.NotJson;
+
+        using var body = await gateway.Bodies.ReadAsync(http, MigrationBytesMax);
+        if (body.Refusal is { } unread) return unread;
+        if (RequestForms.TryRead(body.Bytes.Span, RequestForms.Strict.Migration) is not { } sent) return BadMigration;
+
+        var note = new NoteMigration(new MigrationNote(sent.Member, sent.To, sent.Prefix));
+        if (note.Complaint is { } complaint) return Refusal.BadParameter(complaint);
+
+        return await DecideAsync<MigrationList>(http, note, list => list.Notes.Contains(note.Added) ? SyncAnswer.Of(list) : TooManyMigrations);
+    }
+
+    /// <summary>Resolve a refused change of a device</summary>
+    /// <remarks>Only an application calls this. The manual describes the body under "The offline protocol".</remarks>
+    internal async Task<IResult> ResolveAsync(HttpContext http)
+    {
+        if (SharedBucket.Resolve(gateway, http, out var bucket) is { } badBucket) return badBucket;
+        if (!http.Request.HasJsonContentType()) return Refusal.NotJson;
+
+        using var body = await gateway.Bodies.ReadAsync(http, SyncParser.BodyBytesMax);
+        if (new SyncParser(gateway, bucket, body).ParseResolution(http.Request.Query, out var resolve) is { } bad) return bad;
+        if (gateway.Bodies.RefuseGrowth(resolve!) is { } noMemory) return noMemory;
+
+        return await DecideAsync<Resolution>(http, resolve!, result =>
+            result.Refusal is { } refusal ? new Refusal(409, refusal.Error, refusal.Message) : Results.NoContent());
     }
 
     private static int PageSizeOf(string? limit)

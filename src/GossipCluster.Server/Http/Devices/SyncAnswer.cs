@@ -46,8 +46,32 @@ internal sealed class SyncAnswer(int version)
             json.Raw((byte)'}');
         }
 
+        if (reply.Migrations is { } migrations) WriteMigrations(json, migrations);
+        WriteAll(json, "resolved"u8, reply.Resolved, WriteHex);
         WriteAll(json, "ranges"u8, reply.Ranges, WriteRange);
         return Answer.Json(json.Raw((byte)'}'));
+    }
+
+    public static Answer Of(MigrationList list)
+    {
+        var json = new JsonBuffer().Raw((byte)'{');
+        WriteMigrations(json, list.Notes);
+        return Answer.Json(json.Raw((byte)'}'));
+    }
+
+    /// <summary>An empty list stays, because it tells a device that a restore has taken migrations back.</summary>
+    private static void WriteMigrations(JsonBuffer json, IReadOnlyList<MigrationNote> notes)
+    {
+        json.Name("migrations"u8).Raw((byte)'[');
+        foreach (var note in notes)
+        {
+            json.Comma().Raw((byte)'{').Name("member"u8).String(note.Member);
+            json.Name("to"u8).Number(note.To);
+            json.Name("prefix"u8).String(note.Prefix);
+            json.Raw((byte)'}');
+        }
+
+        json.Raw((byte)']');
     }
 
     private void WriteRun(JsonBuffer json, DeviceRun run)

@@ -1,6 +1,7 @@
 using GossipCluster.Actors.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Json.Devices;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
@@ -21,6 +22,8 @@ internal sealed class SyncEndpoints(
 
     private static readonly Refusal Restoring =
         Refusal.Unavailable("A backup is being restored into this cluster. Devices can sync when that has ended.");
+
+    private static readonly Refusal NoVersion3 = new(400, SyncError.UnsupportedVersion, "Version 3 needs version 0.7 on all nodes.");
 
     // Each waiting request holds a connection, and all may come from one application.
     private readonly long _waitingMax = Math.Min(connections.CountMax, gateway.Options.ConnectionsPerAddressMax) / 2;
@@ -95,7 +98,11 @@ internal sealed class SyncEndpoints(
     {
         var sync = (SyncDevice)command.Operation;
         var reply = await gateway.Store.WriteAsync(command).AsTask().WaitAsync(cancel);
-        if (reply is not WriteReply.Written { Result: DeviceReply result }) return Refusal.Of(reply, command);
+        if (reply is not WriteReply.Written { Result: DeviceReply result })
+        {
+            var refusal = Refusal.Of(reply, command);
+            return refusal?.Title == "older-nodes" && sync.Version > 2 ? NoVersion3 : refusal;
+        }
 
         return await SendAsync(http, result, sync.Version);
     }

@@ -4,6 +4,7 @@ using System.Globalization;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
 using GossipCluster.Json.Devices;
 using GossipCluster.Json.Devices.Requests;
 using GossipCluster.Node.Http.Data;
@@ -16,9 +17,13 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
 {
     public const int BodyBytesMax = SyncRequest.BytesMax + SentAccess.FrameBytes + SentAccess.BytesMax;
 
+    private static readonly Refusal NoUser = Refusal.BadParameter("user query parameter must name the device's user, once");
+
     private readonly AtomicBatchParser _operations = new(gateway, bucket.Type, bucket.Name, returnsBodies: false, body);
     private readonly List<DeviceChange> _changes = [];
     private readonly List<RangeQuestion> _ranges = [];
+
+    private IndexList Indexes => bucket.Type.Properties.Indexes;
 
     public bool TryParse(IQueryCollection query, [NotNullWhen(true)] out SyncDevice? sync, [NotNullWhen(false)] out Refusal? bad)
     {
@@ -26,6 +31,35 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         bad = body.Refusal ?? Parse(query, out sync);
         return bad is null;
     }
+
+    /// <summary>Reads the request of an application that resolves a refused change.</summary>
+    public Refusal? ParseResolution(IQueryCollection query, out ResolveChange? resolve)
+    {
+        resolve = null;
+        if (body.Refusal is { } unread) return unread;
+        if (query["user"] is not [{ } user]) return NoUser;
+
+        var sent = RequestForms.TryRead(body.Bytes.Span, RequestForms.Strict.SentResolution);
+        if (sent is null || sent.Versions?.Any(range => range is null) == true)
+            return BadSync("The body is no resolution, or has an unknown or malformed member.");
+        if (AccessParser.Parse(sent.Access.IsAbsent ? default : sent.Access.In(body.Bytes), Indexes, out var access) is { } badAccess)
+            return badAccess;
+
+        var work = sent.Work;
+        var change = new SentChange(Run: default, Start: 0, Number: 0, sent.Operations?.In(body.Bytes))
+        {
+            Repeats = work.Repeats, Replaces = work.Replaces, Identities = work.Identities, Creates = work.Creates, Versions = sent.Versions,
+        };
+        if (AddChanges([change], isExtended: true) is { } noMemory) return noMemory;
+
+        resolve = new ResolveChange(new DeviceName(user, sent.Device), sent.Mark.Value, sent.Era.Value, _changes[0])
+        {
+            Access = access, KnownMigrations = sent.Migrations,
+        };
+        return resolve.Complaint is { } complaint ? BadSync(complaint) : null;
+    }
+
+    private static List<ulong> ValuesOf(IReadOnlyList<Hex>? ids) => ids?.Select(id => id.Value).ToList() ?? [];
 
     private static Refusal BadSync(string sentence) => new(400, "bad-sync", sentence);
 
@@ -45,6 +79,8 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             Repeats = sent.Repeats is { } first ? new RepeatedChange(first.Id.Value, first.Run?.Value ?? 0, first.Number ?? 0) : null,
             Identities = IdentitiesOf(sent.Identities),
             Creates = IdentitiesOf(sent.Creates),
+            Replaces = ValuesOf(sent.Replaces),
+            Versions = sent.Versions?.Select(one => new ExpectedVersion(one.Key, one.Member, one.From, one.Below)).ToList() ?? [],
         };
 
     private static ReadOnlyDictionary<string, uint> IdentitiesOf(IReadOnlyDictionary<string, ShortHex>? sent) => sent is null
@@ -54,7 +90,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
     private Refusal? Parse(IQueryCollection query, out SyncDevice? sync)
     {
         sync = null;
-        if (query["user"] is not [{ } user]) return Refusal.BadParameter("user query parameter must name the device's user, once");
+        if (query["user"] is not [{ } user]) return NoUser;
 
         var devicesMax = DevicesMaxOf(query.First("devices_max"));
         if (devicesMax is < 1 or > DeviceLimits.DevicesMax)
@@ -63,7 +99,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         if (!SyncRequest.TryParse(body.Bytes, out var request, out var error)) return new Refusal(400, error.Error, error.Message);
         if (request.WithoutAccess(body.Bytes.Length) > SyncRequest.BytesMax) return Refusal.BodyTooLarge(SyncRequest.BytesMax);
         if (request.Failed is not null) return BadSync("failed is for the application, which must not pass it on.");
-        if (AccessParser.Parse(request.Access, bucket.Type.Properties.Indexes, out var access) is { } badAccess) return badAccess;
+        if (AccessParser.Parse(request.Access, Indexes, out var access) is { } badAccess) return badAccess;
         if (AddRanges(request.Ranges ?? []) is { } badRange) return badRange;
         if (AddChanges(request.Changes ?? [], request.Extended) is { } noMemory) return noMemory;
 
@@ -73,7 +109,9 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             Access = access,
             Era = request.Era?.Value ?? 0,
             Origin = request.Origin?.Value ?? 0,
-            Have = request.Have?.Select(tag => tag.Value).ToList() ?? [],
+            Have = ValuesOf(request.Have),
+            KnownMigrations = request.Migrations,
+            Open = ValuesOf(request.Open),
             Mark = request.Mark?.Value,
             Revision = request.Revision,
             Epoch = request.Epoch,

@@ -110,6 +110,8 @@ internal sealed class RequestPath
         (5, "buckets", "sync") => "/types/-/buckets/-/sync",
         (5, "buckets", "devices") => "/types/-/buckets/-/devices",
         (5, "buckets", "restores") => "/types/-/buckets/-/restores",
+        (5, "buckets", "migrations") => "/types/-/buckets/-/migrations",
+        (5, "buckets", "resolutions") => "/types/-/buckets/-/resolutions",
         (5, "buckets", "watch") => "/types/-/buckets/-/watch",
         (7, "buckets", "keys") when segments[6] == "watch" => "/types/-/buckets/-/keys/-/watch",
         (7, "buckets", "keys") when segments[6] == "replicas" => "/types/-/buckets/-/keys/-/replicas",

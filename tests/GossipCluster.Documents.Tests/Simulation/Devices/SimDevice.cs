@@ -129,7 +129,7 @@ internal sealed partial class SimDevice
     public void Receive(SentRequest sent, DeviceReply reply)
     {
         _world.Trace($"{this} gets {reply.Status}, revision {reply.Revision}, for its request of {sent.Time.TotalMilliseconds:0.0}");
-        if (reply.Status == DeviceStatus.Ok) UnlessDiskIsFull(() => Store(sent, Translation.ToDevice(reply)));
+        if (reply.Status == DeviceStatus.Ok) UnlessDiskIsFull(() => Store(sent, Translation.ToDevice(reply, sent.Request.Version)));
         else if (reply.Status == DeviceStatus.MarkLost) ReceiveReset(sent, ResetCause.MarkLost);
         else if (reply.Status == DeviceStatus.BucketRestored) ReceiveReset(sent, ResetCause.BucketRestored);
     }

@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Text;
-using System.Text.Json;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Documents.Data;
@@ -25,7 +24,7 @@ internal static class Translation
     {
         Protocol.StepKind.Create => new(Put(step.Json!)) { IfNoneMatch = [ValueTag.Any] },
         Protocol.StepKind.Put => new(Put(step.Json!)) { IfMatch = [ValueTag.Any] },
-        Protocol.StepKind.Edit => new(new EditDocument(EditOf(JsonElement.Parse(step.Json!)))),
+        Protocol.StepKind.Edit => new(EditTranslation.ToCore(step.Json!)),
         _ => new(Operation.Delete.Instance) { IfMatch = step.MustExist ? [ValueTag.Any] : null },
     });
 
@@ -36,6 +35,7 @@ internal static class Translation
         {
             Mark = request.Mark, Revision = request.Revision, Epoch = request.Epoch, WaitTime = TimeSpan.FromSeconds(request.WaitSeconds),
             Version = request.Version, Era = request.Era, Origin = request.Origin, Have = [.. request.Have.Select(had => had.Tag)],
+            KnownMigrations = request.MigrationCount, Open = request.Open,
         };
         Check.That(sync.Complaint is null, $"{request.Device} has sent a bad request: {sync.Complaint}");
         return sync;
@@ -46,6 +46,8 @@ internal static class Translation
         {
             Needs = sent.Needs, Refusal = refusal, Id = sent.Id, After = sent.After,
             Repeats = sent.Repeats is { } first ? new RepeatedChange(first.Id, first.Run, first.Number) : null,
+            Replaces = sent.Replaces,
+            Versions = [.. sent.Versions.Select(ToCore)],
             Identities = sent.Identities ?? ReadOnlyDictionary<string, uint>.Empty,
             Creates = sent.Creates ?? ReadOnlyDictionary<string, uint>.Empty,
         };
@@ -56,9 +58,12 @@ internal static class Translation
         return new RangeQuestion(range, question.Sum, question.Tags);
     }
 
-    public static Replies.SyncReply ToDevice(DeviceReply reply)
+    public static ExpectedVersion ToCore(VersionRange range) => new(range.Key, range.Member, range.From, range.Below);
+
+    public static Migration ToDevice(MigrationNote note) => new(note.Member, note.To, note.Prefix);
+
+    public static Replies.SyncReply ToDevice(DeviceReply reply, int version)
     {
-        var version = reply.Origin == 0 ? 1 : 2;
         var outcomes = reply.Outcomes is { } known
             ? new Replies.Outcomes(known.Forgotten, [.. known.Runs.Select(run => ToDevice(run, version))]) { Recent = reply.Recent }
             : null;
@@ -66,6 +71,7 @@ internal static class Translation
         return new Replies.SyncReply(reply.Mark, reply.Revision, reply.Epoch, outcomes, [.. ranges])
         {
             Version = version, Era = reply.Era, Origin = reply.Origin,
+            Migrations = reply.Migrations?.Select(ToDevice).ToList(), Resolved = reply.Resolved,
         };
     }
 
@@ -83,24 +89,4 @@ internal static class Translation
 
     private static Replies.TaggedDocument ToDevice(TaggedDocument document, int version) =>
         new(document.Name, document.Tag, Encoding.UTF8.GetString(document.Json.Span)) { Identity = version > 1 ? document.Identity : null };
-
-    /// <summary>Reads only edits of the members at the top of a document.</summary>
-    private static DocumentStep EditOf(JsonElement edit)
-    {
-        var steps =
-            from part in edit.EnumerateObject()
-            where part.Name != "default"
-            from member in part.Value.EnumerateObject()
-            select (Name: member.Name[1..], Step: MemberStepOf(part.Name, member.Value));
-        var members = Enter([.. steps.OrderBy(member => member.Name, StringComparer.Ordinal)]);
-        return edit.TryGetProperty("default", out var given) ? Default(given.GetProperty(string.Empty).GetRawText(), members) : members;
-    }
-
-    private static DocumentStep MemberStepOf(string part, JsonElement value) => (part, value.ValueKind) switch
-    {
-        ("increment", JsonValueKind.Object) => Increment(value.GetProperty("by").GetInt64(), value.GetProperty("at_least").GetInt64()),
-        ("increment", _) => Increment(value.GetInt64()),
-        ("append", _) => Append([.. value.EnumerateArray().Select(element => element.GetRawText())]),
-        _ => Set(value.GetRawText()),
-    };
 }

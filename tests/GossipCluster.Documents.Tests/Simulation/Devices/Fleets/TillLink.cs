@@ -49,7 +49,7 @@ internal sealed class TillLink(Office office, Random random, Till till)
         _open = null;
         HasSucceeded = reply?.Status == DeviceStatus.Ok;
         if (reply is not null) ReplyCount++;
-        if (HasSucceeded) Till.Receive(sent.Request, Translation.ToDevice(reply!), cluster);
+        if (HasSucceeded) Till.Receive(sent.Request, Translation.ToDevice(reply!, sent.Request.Version), cluster);
         else if (reply?.Status == DeviceStatus.MarkLost) Till.Copy.ReceiveReset(sent.Request, ResetCause.MarkLost);
     }
 

@@ -1,0 +1,36 @@
+using GossipCluster.Core.Cluster.Metadata;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Data.Transactions;
+using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
+using GossipCluster.Documents.Data;
+
+namespace GossipCluster.Documents.Devices;
+
+/// <summary>The lines of a device's changes that have taken effect through a repeat, by the device or by its application.</summary>
+internal sealed class Repeats(DeviceRoster roster, DeviceName device, MarkEditor mark)
+{
+    private readonly HashSet<ulong> _done = [.. roster.RepeatsOf(device)];
+    private readonly List<ulong> _added = [];
+
+    public bool HasAnyOf(DeviceChange change) => HasFirstOf(change) || change.Replaces.Any(Has);
+
+    public bool HasAllOf(DeviceChange change) => HasFirstOf(change) && change.Replaces.All(Has);
+
+    /// <summary>Takes an applied change.</summary>
+    public void Add(DeviceChange change)
+    {
+        if (change.Repeats is { } first) _added.AddRange(change.Replaces.Prepend(first.Id).Where(_done.Add));
+    }
+
+    public async Sliced Store()
+    {
+        if (_added.Count > 0) await roster.StoreRepeats(device, roster.RepeatsOf(device).Concat(_added));
+    }
+
+    private bool Has(ulong first) => _done.Contains(first);
+
+    private bool HasFirstOf(DeviceChange change) => change.Repeats is { } first ? Has(first.Id) || mark.IsApplied(first) : Has(change.Id);
+}

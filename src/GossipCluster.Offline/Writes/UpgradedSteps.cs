@@ -1,0 +1,90 @@
+using System.Collections.ObjectModel;
+using System.Text.Json.Nodes;
+using GossipCluster.Client;
+using GossipCluster.Json;
+using GossipCluster.Json.Devices;
+using GossipCluster.Json.Edits;
+using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
+using GossipCluster.Offline.Rules.Conflicts;
+
+namespace GossipCluster.Offline.Writes;
+
+/// <summary>The steps of a change on one document, after a migration: they lead from the migrated start to the migrated result.</summary>
+/// <param name="Start">The migrated start.</param>
+/// <param name="Steps">The steps on members that the migration leaves alone stay as they are.</param>
+internal sealed record UpgradedSteps(JsonObject Start, List<Step> Steps)
+{
+    /// <summary>Null if no steps are certain to do the same work.</summary>
+    /// <param name="old">The steps of the change on the document.</param>
+    /// <param name="start">The document before them.</param>
+    /// <param name="upgrades">The migrations that the document has passed since, in order.</param>
+    public static UpgradedSteps? Of(List<Step> old, JsonObject start, List<DocumentUpgrade> upgrades)
+    {
+        var key = old[0].Key;
+        if (Replay(start, old) is not { } mine) return null;
+
+        var (newStart, last) = Migrate(key, start, upgrades);
+
+        // A callback that makes up ids or reads the clock has given the real document other values.
+        if (last is null || !JsonNode.DeepEquals(newStart, Migrate(key, start, upgrades).Document)) return null;
+
+        var newMine = Migrate(key, mine, upgrades).Document;
+        var touched = Changed(start, newStart).Union(Changed(mine, newMine), StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
+        var replaces = old.Exists(ReplacesDocument);
+        if (old.Exists(step => step is { Class: null, OnlyDefaults: false } && PartsOf(step).Any(part => IsCondition(part) && IsTouched(part))))
+            return null;
+
+        var name = old.Select(step => step.Class).FirstOrDefault(found => found is not null);
+        var computed = last.StepsBetween(key, newStart, newMine).Select(step => step with { Class = step.OnlyDefaults ? null : name });
+        List<Step> steps =
+        [
+            .. computed.SelectMany(step => Only(step, IsTouched, newStart)),
+            .. old.Where(step => !ReplacesDocument(step)).SelectMany(step => Only(step, part => !IsTouched(part), newStart)),
+        ];
+        return JsonNode.DeepEquals(Replay(newStart, steps), newMine) ? new UpgradedSteps(newStart, steps) : null;
+
+        bool IsTouched(EditStep part) => replaces || JsonPointer.TokensOf(part.Pointer) is not [var member, ..] || touched.Contains(member);
+    }
+
+    private static JsonObject? Replay(JsonObject document, IEnumerable<Step> steps) =>
+        StartDocuments.Replay(document.DeepClone().AsObject(), steps);
+
+    private static (JsonObject Document, DocumentUpgrade? Last) Migrate(string key, JsonObject document, List<DocumentUpgrade> upgrades)
+    {
+        (JsonObject Document, DocumentUpgrade? Last) result = (document, null);
+        foreach (var upgrade in upgrades)
+        {
+            if (upgrade.Run(key, result.Document) is { } migrated) result = (migrated, upgrade);
+        }
+
+        return result;
+    }
+
+    /// <summary>The members that differ, as tokens of pointers.</summary>
+    private static IEnumerable<string> Changed(JsonObject before, JsonObject after) => before.Concat(after)
+        .Select(member => member.Key)
+        .Where(name => before.ContainsKey(name) != after.ContainsKey(name) || !JsonNode.DeepEquals(before[name], after[name]))
+        .Select(JsonPointer.Escape);
+
+    private static IReadOnlyList<EditStep> PartsOf(Step step) => step.Kind == StepKind.Edit ? step.ParseEdit().Steps : [];
+
+    private static bool ReplacesDocument(Step step) =>
+        step.Kind is StepKind.Create or StepKind.Put or StepKind.Delete || PartsOf(step).Any(part => part is { IsWrite: true, Pointer: [] });
+
+    /// <summary>A condition of the application is about the old form, and only the application knows what it means in the new one.</summary>
+    private static bool IsCondition(EditStep part) => part.IsGuard || part.AtLeast is not null;
+
+    private static Step[] Only(Step step, Func<EditStep, bool> isKept, JsonObject shown)
+    {
+        var all = PartsOf(step);
+        List<EditStep> kept = [.. all.Where(isKept)];
+        if (kept.Count == all.Count) return [step];
+        if (kept is []) return [];
+        if (step.OnlyDefaults) return [Step.Edit(step.Key, EditStep.JsonOf(kept)) with { OnlyDefaults = true }];
+
+        var fitted = new EditForms(step.Key, shown, ReadOnlyDictionary<string, JsonNode?>.Empty).StepsOf(kept, kept, EditMode.Merge);
+        fitted[^1] = step with { Json = fitted[^1].Json, Fallback = fitted[^1].Fallback, IsOrCreate = false, Recreates = false };
+        return fitted;
+    }
+}
