@@ -6,7 +6,10 @@ namespace GossipCluster.Node;
 /// <summary>Runs a <see cref="NodeHost"/> as a process of its own.</summary>
 internal static partial class NodeProcess
 {
-    /// <summary>Lets the thread that receives bytes also handle them (decision 0041). Call it before the first socket exists; what the operator has set stays.</summary>
+    /// <summary>
+    /// Lets the thread that receives bytes also handle them (docs/design.md#inside-a-node). Call it before the first socket exists; what
+    /// the operator has set stays.
+    /// </summary>
     public static void TuneSockets(NodeSettings settings)
     {
         // With a database server, the recovery of the data would run on these threads.

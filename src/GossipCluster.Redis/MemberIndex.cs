@@ -9,6 +9,10 @@ namespace GossipCluster.Redis;
 /// <remarks>
 /// Only a cache. It follows the key by comparing trees, so replication need not know about it. An index is for one view and does not
 /// change once it is made, so commands that are paused or cancelled cannot disturb each other.
+/// <para>
+/// Lists and sorted sets are ordinary items, so that they need no merge function. The cost is this index, which is built from the whole
+/// key.
+/// </para>
 /// </remarks>
 internal sealed class MemberIndex(DataType type, KeyView view)
 {

@@ -10,6 +10,10 @@ namespace GossipCluster.Redis;
 /// always refused. A script can give what it has read any form. So after it has read a string or score, and then deleted something, it
 /// may return only whether it succeeded. One that overwrites, as a rate limiter does, must only not return the old strings. A pipeline is
 /// not refused: its removal waits for the next write.
+/// <para>
+/// A write can fail after its effect if a strict quorum, such as <c>pw</c>, is more than a majority. W is not strict: if a pop was chosen
+/// and has fewer than W copies, the client still gets its element.
+/// </para>
 /// </remarks>
 internal sealed class RemovalGuard
 {

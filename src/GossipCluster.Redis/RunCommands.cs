@@ -8,8 +8,11 @@ using GossipCluster.Redis.Tracking;
 
 namespace GossipCluster.Redis;
 
-/// <summary>Runs Redis commands on one map, in order (docs/design.md#0043).</summary>
-/// <remarks>Together they make at most one delta, so every replica has all their effects or none.</remarks>
+/// <summary>Runs Redis commands on one map, in order.</summary>
+/// <remarks>
+/// Together they make at most one delta, so every replica has all their effects or none. Commands have no ids, so a node tries another
+/// coordinator only if the first has certainly not run them.
+/// </remarks>
 /// <param name="Commands">Each is its name and its arguments, without the key.</param>
 /// <param name="OnlyReads">True if no command changes the key. Nothing is replicated then.</param>
 /// <param name="R">The coordinator first catches up with so many replicas, including its own. 1 to 255.</param>

@@ -48,7 +48,7 @@ public sealed class DataLossTests : ClusterTest
         {
             var element = string.Create(CultureInfo.InvariantCulture, $"during-{round}");
 
-            // Two copies, because one is lost with the fallback's disk. In the second round w=all would be refused: see decision 0005, "Cost".
+            // Two copies, because one is lost with the fallback's disk. In the second round w=all would be refused: see DeltaPast.
             await EachKeyAsync(key => Sets(cluster, 0).AddAsync("b", key, element, cancel: Cancel));
             await cluster[3].KillAsync();
             await cluster[3].RestartAsync(emptyDisk: true);

@@ -13,7 +13,7 @@ namespace GossipCluster.EndToEnd.Tests;
 internal sealed class RememberingClient(string bucket, int number, IReadOnlyList<ClusterNode> nodes, bool reads = false) : IDisposable
 {
     /// <summary>
-    /// How long a coordinator waits for primaries that do not answer (decision 0028). In a longer request, a fallback may have written the
+    /// How long a coordinator waits for primaries that do not answer. In a longer request, a fallback may have written the
     /// copy or answered the read.
     /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);

@@ -337,8 +337,8 @@ public sealed class DirectedTests
     }
 
     /// <summary>
-    /// The one case in which W + R > N is not sufficient (decision 0028): R is a minority, and the reading node does not know the newest
-    /// ring.
+    /// The one case in which W + R > N is not sufficient (see <c>ReplicaRole</c>): R is a minority, and the reading node does not know the
+    /// newest ring.
     /// </summary>
     [Fact]
     public void A_minority_read_includes_writes_of_new_primaries_once_its_node_sees_the_ring()

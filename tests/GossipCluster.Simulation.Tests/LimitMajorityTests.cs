@@ -7,7 +7,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <summary>Limits sell free stock with a majority, while a census cannot end (docs/design.md#0037).</summary>
+/// <summary>Limits sell free stock with a majority, while a census cannot end (see <c>Escrow</c>).</summary>
 public sealed class LimitMajorityTests
 {
     public const DecidingMutant MutantOfVoters = DecidingMutant.TieMovesWithRing;

@@ -119,7 +119,7 @@ internal sealed class LimitRun : ISeededRun
                 if (_victim.Backup is null) _world.LoseDisk(_victim);
                 else _world.Restore(_victim);
 
-                // Replacing a disk takes longer than a message is in transit (docs/design.md#0037).
+                // Replacing a disk takes longer than a message is in transit.
                 _world.Advance(TimeSpan.FromMilliseconds(_world.Plan.DelayMax));
                 _victim.Start();
                 break;

@@ -7,7 +7,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <summary>Limits never go below zero (docs/design.md#0037).</summary>
+/// <summary>Limits never go below zero (see <c>Escrow</c>).</summary>
 public sealed class LimitTests
 {
     internal static readonly Mutant[] Mutants =

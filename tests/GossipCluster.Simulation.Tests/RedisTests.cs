@@ -2,7 +2,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests;
 
-/// <summary>Redis commands in a cluster (docs/design.md#0043).</summary>
+/// <summary>Redis commands in a cluster.</summary>
 public sealed class RedisTests
 {
     [Fact]

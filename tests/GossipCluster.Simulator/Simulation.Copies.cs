@@ -93,7 +93,7 @@ internal sealed partial class Simulation
     }
 
     /// <summary>
-    /// A ring of one member has one disk. That member counts its data as stable, also after others have joined (docs/design.md#0005).
+    /// A ring of one member has one disk. That member counts its data as stable, also after others have joined (see <c>DeltaPast</c>).
     /// And if the ring shrinks to it during a write, the others hand their copies off.
     /// </summary>
     private bool WasHeldAlone(WriteAttempt attempt, Write earlier)

@@ -280,8 +280,8 @@ internal sealed partial class Simulation
     }
 
     /// <summary>
-    /// The later checks need a cluster at rest. While a compaction spreads, a write can miss its quorum (docs/design.md#0010), and syncs
-    /// would spread or hide the damage that the audit must find.
+    /// The later checks need a cluster at rest. While a compaction spreads, a write can miss its quorum (see <c>IdCompaction</c>), and
+    /// syncs would spread or hide the damage that the audit must find.
     /// </summary>
     private void CheckCompacted()
     {

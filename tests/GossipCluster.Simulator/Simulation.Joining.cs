@@ -4,7 +4,7 @@ namespace GossipCluster.Simulation.Tests;
 
 internal sealed partial class Simulation
 {
-    /// <summary>A node receives a newer ring. If the node is new, a member has stored its entry before (docs/design.md#0106).</summary>
+    /// <summary>A node receives a newer ring. If the node is new, a member has stored its entry before (see <c>EntryOffers</c>).</summary>
     /// <remarks>Only settling relies on that order. So in runs in which nothing settles, a new node may also be the first.</remarks>
     public void ShowRing(SimNode node, int view)
     {

@@ -143,7 +143,7 @@ internal sealed partial class Simulation
             item.MakesKeyExist && live.ContainsKey(oracle.Present(item.Dot)) && !live.Values.Any(note => note.Removes(item, oracle)));
     }
 
-    /// <summary>The cases in which quorums need not overlap (docs/design.md#0028); null if they must.</summary>
+    /// <summary>The cases in which quorums need not overlap (see <c>ReplicaRole</c>); null if they must.</summary>
     private string? WhyNotOwed(ClientRead read, int upToDate, Write write)
     {
         // However few acknowledged the write, it may have reached so many primaries since that one of them is in the answer.

@@ -1,3 +1,8 @@
+{{- /*
+These policies and the hooks take the place of an operator. With podManagementPolicy Parallel, a StatefulSet stops a pod for an upgrade even
+while another is down, and stops any number at once when it shrinks. The policies refuse that if it could stop most primaries of a
+partition. The cost is that only an administrator may create them.
+*/}}
 {{- /* Another program may use the same label. */}}
 {{- define "gossip.paramIsNode" -}}
 - name: param-is-a-node

@@ -6,8 +6,12 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Feeds;
 
-/// <summary>The names of the keys that change in a scope, for one reader (docs/design.md#0104).</summary>
-/// <remarks>A part is acknowledged when the reader asks for the next one. So the windows of the streams limit the inbox.</remarks>
+/// <summary>The names of the keys that change in a scope, for one reader (see <c>Tracker</c>).</summary>
+/// <remarks>
+/// A part is acknowledged when the reader asks for the next one. So the windows of the streams limit the inbox. The feed has the dots of
+/// each key in place of its value, because values would make each push to a long queue encode that queue. It is never resumed. A new
+/// stream, an overflow or a full transfer is a <i>gap</i>, after which the reader must invalidate everything.
+/// </remarks>
 public sealed class NameFeed : IFeedInbox, IDisposable
 {
     private readonly Channel<FeedNotice> _inbox = Channel.CreateUnbounded<FeedNotice>(new() { SingleReader = true });

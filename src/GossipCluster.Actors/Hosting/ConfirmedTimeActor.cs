@@ -6,7 +6,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Actors.Hosting;
 
-/// <summary>Keeps a confirmed time on disk. After a start, it shows which clocks are behind (docs/design.md#0054).</summary>
+/// <summary>Keeps a confirmed time on disk. After a start, it shows which clocks are behind (docs/design.md#time-and-expiry).</summary>
 internal sealed class ConfirmedTimeActor : ReceiveActor, IWithTimers
 {
     // Its value is the time in milliseconds since 1970 UTC.

@@ -12,7 +12,8 @@ namespace GossipCluster.Actors.Hosting;
 /// <summary>Runs a few requests on three shards in memory, so that their code is compiled before a client waits for it.</summary>
 /// <remarks>
 /// The runtime compiles a method on the thread that first calls it. On a shard's thread, all requests wait meanwhile. Compiling ahead
-/// leaves out most generic code. A rehearsal has its own time, and touches no disk, socket, log or metric (docs/design.md#0030).
+/// leaves out most generic code. A rehearsal has its own time, and touches no disk, socket, log or metric.
+/// <para>Code that the rehearsal does not run is still compiled at its first request.</para>
 /// </remarks>
 public sealed class Rehearsal
 {

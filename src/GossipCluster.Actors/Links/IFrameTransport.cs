@@ -2,7 +2,12 @@ using Akka.Actor;
 
 namespace GossipCluster.Actors.Links;
 
-/// <summary>Opens direct connections between nodes. They carry frames without Akka.Remote (decision 0040). No method blocks.</summary>
+/// <summary>Opens direct connections between nodes. They carry frames without Akka.Remote. No method blocks.</summary>
+/// <remarks>
+/// Akka.Remote passes each frame through several actors and wraps it in protobuf, and links need neither. The cost is twice as many
+/// connections. Nodes outside the ring get frames through Akka.Remote until they connect. When a link switches between the two kinds of
+/// connection, frames that arrive out of order are dropped, and the next sync repairs that loss.
+/// </remarks>
 public interface IFrameTransport
 {
     /// <summary>

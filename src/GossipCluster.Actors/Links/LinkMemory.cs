@@ -3,7 +3,9 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Links;
 
-/// <summary>Counts the queues of all links against the memory limit, and says how long they may grow (docs/design.md#0062).</summary>
+/// <summary>
+/// Counts the queues of all links against the memory limit, and says how long they may grow (docs/design.md#inside-a-node).
+/// </summary>
 internal sealed class LinkMemory(HeapUse heap)
 {
     /// <summary>Queues up to this size are always allowed, and counted only now and then.</summary>

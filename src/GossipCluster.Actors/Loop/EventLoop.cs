@@ -7,9 +7,14 @@ using Akka.Event;
 
 namespace GossipCluster.Actors.Loop;
 
-/// <summary>A dispatcher with one thread. Messages between its actors wake no thread (decision 0041).</summary>
+/// <summary>A dispatcher with one thread. Messages between its actors wake no thread (docs/design.md#inside-a-node).</summary>
 /// <remarks>
 /// If one actor holds the thread for too long, the others continue on the thread pool, so that a huge write does not stop the heartbeats. The thread ends with the ActorSystem.
+/// <para>
+/// The thread sleeps on an <c>eventfd</c>, so systems other than 64-bit Linux use the ordinary dispatcher. Links and storage run on the
+/// first loop, so one thread serves all links, and a journal thread waits for the disk. Application code never runs on a loop. Socket
+/// threads parse small requests themselves, so that code must not block either.
+/// </para>
 /// </remarks>
 internal sealed class EventLoop : MessageDispatcher
 {

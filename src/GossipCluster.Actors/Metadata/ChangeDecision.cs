@@ -6,6 +6,12 @@ using GossipCluster.Core.Cluster.Metadata;
 namespace GossipCluster.Actors.Metadata;
 
 /// <summary>Decides whether a change that an operator or client asks for is allowed, and which entry makes it.</summary>
+/// <remarks>
+/// A change of a bucket type takes one step: the node stores the entry, sends it to all members, and answers when the reachable ones use
+/// it. Riak's separate activation is unnecessary, because a forwarded write contains all that a replica needs. If two nodes create one type
+/// at once, the definition from the node with the greater name wins. A type can be retired but not deleted, because a delete would have to
+/// reach nodes that are unreachable.
+/// </remarks>
 internal static class ChangeDecision
 {
     /// <summary>The entry that makes the change, or why it is refused. Neither if nothing would change.</summary>

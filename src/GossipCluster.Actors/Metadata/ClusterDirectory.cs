@@ -72,7 +72,9 @@ public sealed class ClusterDirectory : ISchema
     /// <summary>True once this process has entered the ring, or a peer has confirmed that it is a member.</summary>
     internal bool WasMember { get; set; }
 
-    /// <summary>True once this process was the node of its name, even if another process has the name now (decision 0029).</summary>
+    /// <summary>
+    /// True once this process was the node of its name, even if another process has the name now (see <c>NameDecision</c>).
+    /// </summary>
     internal bool HadName { get; set; }
 
     /// <summary>See <see cref="OwnCluster"/>; null until the node has found its cluster.</summary>

@@ -4,8 +4,16 @@ using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Metadata;
 
-/// <summary>Chooses the members to which a new node offers its ring entry (docs/design.md#0106).</summary>
-/// <remarks>The node does not store that entry itself. It learns it from a member, like any other entry.</remarks>
+/// <summary>Chooses the members to which a new node offers its ring entry.</summary>
+/// <remarks>
+/// The node does not store that entry itself. It learns it from a member, like any other entry. Suppose that a node entered the ring alone,
+/// and was cut off before any member knew of it. It would accept writes while the others settle ids without it, so an increment that was
+/// retried on both sides would count twice. A member that has the entry prevents that, because settling ignores the answers of a member
+/// that sees another ring.
+/// <para>
+/// The cost is one more exchange of metadata. A new node is not ready until it has reached a member that can write to its disk.
+/// </para>
+/// </remarks>
 internal sealed class EntryOffers(LocalNode node)
 {
     private int _turn;

@@ -12,7 +12,7 @@ namespace GossipCluster.Actors.Metadata;
 ///   no cluster known --> ask the seeds --> one knows the cluster, or this is the first seed and none does --> take the name --> enter the ring
 /// </code>
 /// It goes on for as long as the process runs: another process may take the name, and a node without reachable peers asks the seeds again. Until the node has its
-/// name, its parts get an empty ring, so that links, shards and membership do nothing under that name (decision 0029).
+/// name, its parts get an empty ring, so that links, shards and membership do nothing under that name (see <c>NameDecision</c>).
 /// </remarks>
 /// <param name="node">This node.</param>
 /// <param name="cluster">Its cluster.</param>

@@ -4,8 +4,11 @@ using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Metadata;
 
-/// <summary>Tells the operator what to do if a node from before 0.6 is running (docs/design.md#0025).</summary>
-/// <remarks>The links ignore the frames of such a node.</remarks>
+/// <summary>Tells the operator what to do if a node from before 0.6 is running (docs/design.md#membership).</summary>
+/// <remarks>
+/// The links ignore the frames of such a node. After such a node starts, its link works until its facts have arrived, because it could have
+/// been upgraded. A node from before 0.4 is ignored from its first frame, which has neither the origin of its cluster nor the time of day.
+/// </remarks>
 internal sealed class OldNodes(MetadataParts parts, StartRunner start)
 {
     private const int NodesMax = 1_000;

@@ -4,7 +4,9 @@ using GossipCluster.Core.Cluster.Metadata;
 
 namespace GossipCluster.Actors.Metadata;
 
-/// <summary>Keeps out metadata of another cluster with the same name, if one may be a copy of the other (docs/design.md#0053).</summary>
+/// <summary>
+/// Keeps out metadata of another cluster with the same name, if one may be a copy of the other (see <c>ClusterOrigin</c>).
+/// </summary>
 /// <remarks>Messages that arrive over a link need no check here: the links admit only nodes that the lineage admits.</remarks>
 internal sealed class OtherClusters(LocalNode node, OwnCluster cluster, StagedTable table, ILoggingAdapter log)
 {

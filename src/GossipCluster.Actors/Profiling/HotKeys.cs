@@ -22,7 +22,7 @@ public sealed record RecentTraffic(IReadOnlyList<KeyTraffic> Keys, long Requests
     };
 }
 
-/// <summary>Finds the keys with the most requests in the last minute (docs/design.md#0073).</summary>
+/// <summary>Finds the keys with the most requests in the last minute.</summary>
 /// <remarks>Each window counts its first requests exactly. Then it takes ever fewer samples, and gives each more weight.</remarks>
 internal sealed class HotKeys
 {

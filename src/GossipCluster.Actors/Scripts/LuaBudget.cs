@@ -7,6 +7,11 @@ using static GossipCluster.Actors.Scripts.LuaApi;
 namespace GossipCluster.Actors.Scripts;
 
 /// <summary>Counts the memory and the work of an interpreter. A step is an instruction, or as much work inside a function.</summary>
+/// <remarks>
+/// A custom allocator and Lua's instruction hook measure both exactly, but the hook cannot interrupt a function that is written in C. So
+/// library functions are written in Lua, or charge their work to the budget. Patterns, JSON and MessagePack are therefore slower than in
+/// Redis.
+/// </remarks>
 internal sealed unsafe class LuaBudget(ScriptMemory memory, int stepsMax)
 {
     private const int StepsPerHook = 32;

@@ -5,7 +5,10 @@ using static GossipCluster.Actors.Scripts.LuaApi;
 namespace GossipCluster.Actors.Scripts;
 
 /// <summary>What depends on how a table is stored: in an array for the keys from 1 on, and in hashed slots for the others.</summary>
-/// <remarks>The API does not tell these sizes, so they are read from the head of the table, which is the same in all of Lua 5.4.</remarks>
+/// <remarks>
+/// The API does not tell these sizes, so they are read from the head of the table, which is the same in all of Lua 5.4. Check that layout
+/// whenever KeraLua is upgraded.
+/// </remarks>
 internal static unsafe class LuaTables
 {
     // The head begins with a pointer and two bytes for the collector.

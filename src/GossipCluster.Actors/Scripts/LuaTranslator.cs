@@ -7,6 +7,10 @@ namespace GossipCluster.Actors.Scripts;
 /// <remarks>
 /// Where the two versions behave differently, the translation calls a function in operators.lua. The output is a chunk that receives the
 /// globals and those functions, and returns the script as a function. This file translates statements.
+/// <para>
+/// Redis uses Lua 5.1, but no package has that version for all platforms. The client's node sends the source text with each call, so
+/// replicas need no cache of scripts.
+/// </para>
 /// </remarks>
 internal sealed partial class LuaTranslator
 {

@@ -176,7 +176,7 @@ public sealed record BucketProperties(QuorumProperties Quorums, int HllPrecision
 
     /// <summary>
     /// How long a new key exists if its first write does not say; <see cref="Core.Data.Types.TimeToLive.Never"/> if it does not expire.
-    /// Null if the items of its keys have no times (docs/design.md#0045): that never changes. A bucket cannot override it.
+    /// Null if the items of its keys have no times (see <c>Covers</c>): that never changes. A bucket cannot override it.
     /// </summary>
     /// <value>Whole seconds, up to 10 years. Default: null.</value>
     public TimeSpan? TimeToLive { get; init; }

@@ -14,8 +14,12 @@ public sealed record Unconfirmed(string Sentence)
     public bool HasDuplicates { get; init; }
 }
 
-/// <summary>Confirms a stored unique index: every member has it, and then no partition has duplicates (docs/design.md#0089).</summary>
-/// <remarks>Thread-safe. A check can take longer than a request, so it goes on, and the next request gets its result.</remarks>
+/// <summary>Confirms a stored unique index: every member has it, and then no partition has duplicates.</summary>
+/// <remarks>
+/// Thread-safe. A check can take longer than a request, so it goes on, and the next request gets its result. A declaration needs all
+/// members, because any of them can become a proposer. Decisions in each partition then walk the index, and so see all writes that were not
+/// checked. The index's metadata entry records the success.
+/// </remarks>
 public sealed class UniqueDeclarations(IStore store, Func<Ring> ring)
 {
     private const int NamedMax = 10;

@@ -4,7 +4,10 @@ using System.Diagnostics.Metrics;
 namespace GossipCluster.Actors.Telemetry;
 
 /// <summary>The objects that an instrument measures now. An actor that restarts replaces its object. Its instruments stay, because collectors forget those of a disposed meter.</summary>
-/// <remarks>Instruments belong to the process: measurements of two nodes in one process look the same if their tags are equal.</remarks>
+/// <remarks>
+/// Instruments belong to the process: measurements of two nodes in one process look the same if their tags are equal. In return, metrics
+/// survive a restart of the ActorSystem. Counters start at 0, and no tag names a bucket or key.
+/// </remarks>
 internal sealed class Sources<T>
     where T : class
 {

@@ -7,6 +7,10 @@ namespace GossipCluster.Actors.Telemetry;
 /// <remarks>
 /// <code>call:varint trace:16 span:8</code>
 /// It is a message of its own, so that other messages have the same form with and without tracing. Nodes that do not know its kind ignore it.
+/// <para>
+/// Untraced writes pay nothing for tracing. The cost is that a lost envelope ends its trace, and that traces of reads show only the
+/// coordinator.
+/// </para>
 /// </remarks>
 internal static class TraceEnvelope
 {

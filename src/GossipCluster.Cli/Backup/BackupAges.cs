@@ -4,6 +4,7 @@ namespace GossipCluster.Cli.Backup;
 /// <remarks>
 /// An age is the sum of the pauses between all later backups, up to now. A clock that jumps ahead looks like one unusually long pause,
 /// so such a pause counts only as much as the next longest. After a real outage, old backups thus stay longer, which does no harm.
+/// <para>Two jumps of about the same length look like a schedule, so both count.</para>
 /// </remarks>
 internal static class BackupAges
 {

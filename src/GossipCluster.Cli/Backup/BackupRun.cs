@@ -8,6 +8,11 @@ using GossipCluster.Commands.Nodes;
 namespace GossipCluster.Cli.Backup;
 
 /// <summary>Makes a backup: copies each partition from one of its nodes into a file.</summary>
+/// <remarks>
+/// With each export, a node says whether it is idle: it has no clients, and enough free memory for several large keys. A node without
+/// clients still serves those of other nodes, so it cannot decide alone to hurry. The backup therefore copies three partitions at once,
+/// without pauses, only while all nodes are idle. A single client slows the whole backup.
+/// </remarks>
 /// <param name="node">The node that describes the cluster.</param>
 /// <param name="folder">Where the backups are.</param>
 /// <param name="progress">Receives sentences about the progress.</param>

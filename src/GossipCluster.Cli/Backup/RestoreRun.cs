@@ -5,6 +5,11 @@ using GossipCluster.Commands.Nodes;
 namespace GossipCluster.Cli.Backup;
 
 /// <summary>Writes a whole backup into an empty cluster, or continues after an interruption.</summary>
+/// <remarks>
+/// Each key is an ordinary replacement, which can be repeated after any failure, and works with any number of nodes and partitions. Loading
+/// files straight into replicas would need its own rules for both. The cost is that each key goes through a decision, and is written to the
+/// log twice.
+/// </remarks>
 /// <param name="node">A node of the cluster.</param>
 /// <param name="folder">Where the backups are.</param>
 /// <param name="progress">Receives sentences about the progress.</param>

@@ -8,7 +8,12 @@ using GossipCluster.Documents.Devices;
 
 namespace GossipCluster.Cli.Backup;
 
-/// <summary>Keeps devices away from a cluster while it is restored, and gives it their marks (docs/design.md#0095).</summary>
+/// <summary>Keeps devices away from a cluster while it is restored, and gives it their marks (docs/design.md#offline-devices).</summary>
+/// <remarks>
+/// The cluster joins the family of the backup only at the end. Otherwise a device whose mark is still missing would look as if it had
+/// registered after the backup, and would send everything again. For the same reason, a backup without all marks of one moment passes no
+/// family on.
+/// </remarks>
 internal sealed class RestoredDevices(GossipClusterClient node, BackupFolder folder, IReadOnlyList<BackupManifest> chain, RetryTimes times)
 {
     // This leaves room for the record that fills a group.

@@ -25,7 +25,7 @@ internal sealed record KeyContent(
     [JsonIgnore]
     public DataKey Name => new(Type, Bucket, Key);
 
-    /// <summary>For a document of an atomic bucket: what tells it from others that had its key (docs/design.md#0094).</summary>
+    /// <summary>For a document of an atomic bucket: what tells it from others that had its key (see <c>DocumentIdentity</c>).</summary>
     public string? Identity { get; init; }
 
     /// <summary>In a file, each line of a very large key has a part of its map here, and no value.</summary>

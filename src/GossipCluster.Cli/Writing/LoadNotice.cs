@@ -3,7 +3,7 @@ using GossipCluster.Client;
 
 namespace GossipCluster.Cli.Writing;
 
-/// <summary>Tells a cluster that it gets a copy of data, so that it never merges with the original (docs/design.md#0053).</summary>
+/// <summary>Tells a cluster that it gets a copy of data, so that it never merges with the original (see <c>ClusterOrigin</c>).</summary>
 internal static class LoadNotice
 {
     /// <summary>The title with which a node refuses what older members cannot do.</summary>

@@ -3,10 +3,14 @@ using System.Runtime.InteropServices;
 
 namespace GossipCluster.Core.Slicing;
 
-/// <summary>Divides long work into slices, so that its thread can do something else in between (docs/design.md#0044).</summary>
+/// <summary>Divides long work into slices, so that its thread can do something else in between (docs/design.md#inside-a-node).</summary>
 /// <remarks>
 /// The work is an async method that returns <see cref="Sliced"/> and awaits <see cref="Visit"/> as it goes. When a slice is full, the method returns to its
 /// caller, and continues at the next <see cref="RunSlice"/>. No other thread is involved. Work that fits into one slice never pauses.
+/// <para>
+/// Iterators could pause too, but would allocate for each write. These steps are not sliced: copying a key's bytes, finding that it has
+/// expired, dropping its hints, and renaming the dots in the log.
+/// </para>
 /// </remarks>
 public sealed class Slicer(int sliceBytes)
 {

@@ -2,10 +2,14 @@ using System.Buffers;
 
 namespace GossipCluster.Core.Wire;
 
-/// <summary>Allocates arrays that can be as large as a value or a message (docs/design.md#0062).</summary>
+/// <summary>Allocates arrays that can be as large as a value or a message.</summary>
 /// <remarks>
 /// The garbage collector keeps free memory for small objects, and does not give it up for a large one. So the runtime can refuse an array
 /// of a few megabytes while a third of a small heap is free. These methods then make it release that memory, and try again.
+/// <para>
+/// Releasing that memory takes a blocking collection. No pool keeps a large array. A large message is dropped if the links have no room for
+/// its buffer, or if the shard has none for its copies on the way to the disk. The shard then refuses the read that waits for it.
+/// </para>
 /// </remarks>
 public static class LargeBytes
 {

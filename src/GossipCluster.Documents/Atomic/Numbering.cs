@@ -9,7 +9,12 @@ using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Atomic;
 
-/// <summary>A step of a batch that stores the next number of a counter in a document (docs/design.md#0090).</summary>
+/// <summary>A step of a batch that stores the next number of a counter in a document (docs/design.md#transactions).</summary>
+/// <remarks>
+/// The counter is a document too. So backups and exports have it from the same moment as the other documents, and setting it needs no API.
+/// The cost is that clients see the counter and can damage it. A transaction cannot compute anything from its own number, which is kept
+/// with the batch's other results for retries.
+/// </remarks>
 /// <param name="Counter">The key of a document in the same bucket. Its member <c>last</c> has the last number that was given.</param>
 /// <param name="Into">The JSON pointer of the member that gets the number.</param>
 public sealed record Numbering(string Counter, string Into) : KeyNumbering(Counter)

@@ -8,7 +8,7 @@ using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Documents.Atomic;
 
-/// <summary>Answers one page of a query in one decision, so that it shows one moment of the bucket (docs/design.md#0088).</summary>
+/// <summary>Answers one page of a query in one decision, so that it shows one moment of the bucket (docs/design.md#queries).</summary>
 internal sealed record SearchBucket : OnBucket
 {
     public const byte WireCode = 245;

@@ -14,10 +14,19 @@ internal sealed class UniqueConstraint(IReadOnlyList<ReplicaIndex> indexes) : IC
     public Sliced<IConstraintCheck> Begin(BucketDraft bucket, IEnumerable<Key> keys) => UniqueCheck.Begin(bucket, indexes, keys);
 }
 
-/// <summary>Refuses a change that gives a document a unique value which another one has (docs/design.md#0089).</summary>
+/// <summary>Refuses a change that gives a document a unique value which another one has (docs/design.md#transactions).</summary>
 /// <remarks>
 /// It compares the documents before and after all steps. So two documents can swap values, and duplicates from before the index or from a
 /// restore do not block other edits.
+/// <para>
+/// The proposer's index and the keys of its draft name the candidates, and their drafted JSON decides. An expired candidate is deleted,
+/// because the next proposer's clock may be slower. A restore skips the check, because it writes key by key, and passes through states with
+/// duplicates even if its result has none.
+/// </para>
+/// <para>
+/// A proposer whose index is not built takes the request back, and the next primary is asked. Until the build ends, these two can end each
+/// other's terms.
+/// </para>
 /// </remarks>
 internal sealed class UniqueCheck(BucketDraft bucket) : IConstraintCheck
 {

@@ -22,7 +22,17 @@ internal sealed class ArrayElement(TextPart part, EditedText value, ArrayAppend?
     }
 }
 
-/// <summary>Gives the elements of an array their ids, their edits and their order (docs/design.md#0084).</summary>
+/// <summary>Gives the elements of an array their ids, their edits and their order (docs/design.md#documents).</summary>
+/// <remarks>
+/// Ids are computed, not stored, so stored documents need no migration. An element of a version has the hash of its text as its id, plus
+/// its number among equal elements. An appended element gets its id from its write. The coordinator finds the id from the content that a
+/// request names, and an edit is an ordinary item below that id.
+/// <para>
+/// A remove marks the element as <i>gone</i>. With its last element, an append is superseded and a version becomes <c>[]</c>. A move or
+/// insert stores an <see cref="ElementRank"/>. All these items name the items with their text as owners, and become <see cref="Orphans"/>
+/// when no text has their id.
+/// </para>
+/// </remarks>
 internal sealed class ArrayElements
 {
     private readonly MemberNode? _node;

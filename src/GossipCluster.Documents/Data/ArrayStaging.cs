@@ -6,7 +6,7 @@ using static GossipCluster.Documents.Data.DocumentStep;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Stages one step on the elements of the array at the cursor (docs/design.md#0084).</summary>
+/// <summary>Stages one step on the elements of the array at the cursor (see <see cref="ArrayElements"/>).</summary>
 internal sealed class ArrayStaging(OperationStager stager, TextStaging texts, EditedText array, IReadOnlyList<Creation> owners)
 {
     private readonly KeyCursor _cursor = stager.Cursor;

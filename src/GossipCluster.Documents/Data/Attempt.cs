@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>What ends the receipt of an edit whose matches have found elements (docs/design.md#0108).</summary>
+/// <summary>What ends the receipt of an edit whose matches have found elements (see <see cref="UndoneAttempts"/>).</summary>
 /// <param name="Matches">The hash of its <see cref="ElementMatches"/>.</param>
 /// <param name="DelayMilliseconds">From the time in the id of the write until this attempt ran.</param>
 /// <param name="HasReplaced">True if it has superseded a text or an edit in one. Without its versions, older values would show.</param>

@@ -5,8 +5,14 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Tells a document of an atomic bucket from an earlier one with the same key (docs/design.md#0094).</summary>
-/// <remarks>It is odd if the document was created from defaults. A document of 0.5 stores none, so its stamp takes that place.</remarks>
+/// <summary>Tells a document of an atomic bucket from an earlier one with the same key.</summary>
+/// <remarks>
+/// It is odd if the document was created from defaults. A document of 0.5 stores none, so its stamp takes that place. A key does not show
+/// that its document was deleted and created again. After a restore, a device's change would also count a second time in a document that
+/// somebody has rescued by hand. A dot cannot serve, because compactions and restores replace dots. A device chooses the identities of the
+/// documents that it creates, so a creation that is sent again gives the same one.
+/// <para>An identity takes four bytes, so one in two billion new documents has that of its predecessor.</para>
+/// </remarks>
 internal static class DocumentIdentity
 {
     public static readonly Form<uint> Form = new(

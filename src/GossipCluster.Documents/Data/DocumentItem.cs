@@ -12,8 +12,8 @@ namespace GossipCluster.Documents.Data;
 /// payload := [00 id] flags signed(timestamp - time of the id) [varint(item count)] [prefixed(owner...)] [identity] text
 /// flags   := 01, plus 02 for a marker, which has a count and no text, plus 04 if there are owners, plus 08 for an identity
 /// </code>
-/// The <i>owners</i> of an edit are the <see cref="Creation"/>s of the object that it was made in (docs/design.md#0077), or the items
-/// with the text that it edits.
+/// The <i>owners</i> of an edit are the <see cref="Creation"/>s of the object that it was made in (see <see cref="SupersededVersions"/>),
+/// or the items with the text that it edits.
 /// </remarks>
 internal readonly ref struct DocumentItem
 {

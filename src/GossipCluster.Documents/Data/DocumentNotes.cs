@@ -6,13 +6,19 @@ namespace GossipCluster.Documents.Data;
 /// <summary>Says which versions of a document do not count. It never takes a member from an object that counts.</summary>
 /// <remarks>
 /// A second attempt of a write, and an edit that expires early, have superseded the version that was there. If they were simply hidden,
-/// the object would lack that member (docs/design.md#0077).
+/// the object would lack that member (see <see cref="SupersededVersions"/>).
 /// <code>
 /// 05 04 id place    what this write did at and below the place was superseded
 /// 05 04 id place n  only its version (01) or its append (02) was superseded
 /// 05 place 01       a client removed the member; the payload has the greatest id that was noted until then
 /// </code>
 /// Each superseded write has a path of its own, so that a busy member with many notes is still read in O(log n).
+/// <para>
+/// A receipt stops a retry on each replica that has the first attempt, and so does a note about that write. A replica that knows that it
+/// lacks the past also refuses a retry that would replace a newer write. Elsewhere the retry is applied, and the note hides it later. Each
+/// receipt and note takes about 45 bytes until its write is settled. If they fill a quarter of the largest key size, further writes drop
+/// their ids.
+/// </para>
 /// </remarks>
 internal sealed class DocumentNotes(ItemTree tree, byte root, KeyNotes notes) : OwnNotes
 {

@@ -2,7 +2,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>The paths of a document (docs/design.md#0076). A <i>place</i> is the path of the document or of a member.</summary>
+/// <summary>The paths of a document (docs/design.md#documents). A <i>place</i> is the path of the document or of a member.</summary>
 /// <remarks>
 /// <code>
 /// place 00                   an owner item: names the owners of increments, appends and edited texts

@@ -5,8 +5,19 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>The rules that keep documents whole (docs/design.md#0076).</summary>
-/// <remarks>Virtual only for tests, which break them one by one to prove that they detect each break.</remarks>
+/// <summary>The rules that keep documents whole (docs/design.md#documents).</summary>
+/// <remarks>
+/// A <i>version</i> is an item with a timestamp and one value of a member: the text of a scalar or array, or the <i>marker</i> of an
+/// object. The latest version says which other items of the member count: increments for a number, appends for an array, and members for an
+/// object. The marker and the members that one set writes are a <i>creation</i>. A <i>husk</i> is an object that lacks members of its
+/// creation, although no client has removed them.
+/// <para>
+/// Objects have no random ids: if two patches created <c>address</c> with different members, one patch would be lost. Every write first
+/// takes a barrier. Otherwise a lagging primary would keep members that a put should remove, or acknowledge an edit of a deleted document.
+/// A fallback stages only a put, because it cannot know whether an edit would be visible.
+/// </para>
+/// <para>Virtual only for tests, which break them one by one to prove that they detect each break.</para>
+/// </remarks>
 internal class DocumentRules
 {
     /// <summary>The unbroken rules.</summary>

@@ -4,7 +4,7 @@ using static GossipCluster.Documents.Data.DocumentStep;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Stages the steps of an edit. It visits only the members that they name (docs/design.md#0076).</summary>
+/// <summary>Stages the steps of an edit. It visits only the members that they name (docs/design.md#documents).</summary>
 /// <remarks>
 /// A set or remove supersedes everything at and below its place. A set of an object then writes all members and a marker. A write inside
 /// an object never writes the marker, so it cannot bring back an object that was removed at the same time.

@@ -8,7 +8,7 @@ using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>The properties that documents declare to the kernel (docs/design.md#0076).</summary>
+/// <summary>The properties that documents declare to the kernel (docs/design.md#documents).</summary>
 internal sealed class DocumentType : TypeDefinition, IHasMembers, IFastReader, IOwnRemoves, IRewriter
 {
     private static readonly ItemShape Members = new()

@@ -6,14 +6,14 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Writes a JSON document (docs/design.md#0076). All its steps take effect, or none.</summary>
+/// <summary>Writes a JSON document (docs/design.md#documents). All its steps take effect, or none.</summary>
 /// <param name="Root">The step for the document itself, which is always an object.</param>
 public sealed record EditDocument(DocumentStep Root) : Operation(DataType.Document), IEdit
 {
     /// <summary>The conditions that must hold before the edit.</summary>
     public IReadOnlyList<Expectation> Expect { get; init; } = [];
 
-    /// <summary>True if its guards need no decision. One primary of the region then checks them (docs/design.md#0086).</summary>
+    /// <summary>True if its guards need no decision. One primary of the region then checks them (docs/design.md#documents).</summary>
     public bool IsLocal { get; init; }
 
     /// <summary>True if the first reachable primary of the region runs it, even if its guards would let any primary do that.</summary>

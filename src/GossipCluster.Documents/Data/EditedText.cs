@@ -4,7 +4,10 @@ using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>A scalar, an array or a whole object: a stored text, and the edits that lie over it (docs/design.md#0084).</summary>
+/// <summary>
+/// A scalar, an array or a whole object: a stored text, and the edits that lie over it (see <see cref="ArrayElements"/>).
+/// </summary>
+/// <remarks>A replaced object gets its id from its write, so edits of the old object cannot reach it.</remarks>
 /// <param name="Node">The items at and below its place; null if there are none.</param>
 /// <param name="Original">The value of this place in a text above; empty if there is no such text, or if it lacks the member.</param>
 internal readonly record struct EditedText(MemberNode? Node, ReadOnlyMemory<byte> Original = default)

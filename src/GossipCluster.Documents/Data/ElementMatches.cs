@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Collects the elements that one attempt of an edit finds with its matches (docs/design.md#0108).</summary>
+/// <summary>Collects the elements that one attempt of an edit finds with its matches (see <see cref="UndoneAttempts"/>).</summary>
 internal sealed class ElementMatches
 {
     /// <summary>Null if no step has found an element.</summary>

@@ -6,7 +6,12 @@ using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>The increments of a member: a counter for whole numbers, and further ones for decimal places (docs/design.md#0085).</summary>
+/// <summary>The increments of a member: a counter for whole numbers, and further ones for decimal places.</summary>
+/// <remarks>
+/// An increment of 1.25 adds 1 to the first counter, and 25 to the counter for two decimal places. Counters already survive retries, resets
+/// and id compactions, while sums of floating-point shares would depend on their order. The cost is one more item for each nine decimal
+/// places.
+/// </remarks>
 internal sealed class MemberSum
 {
     // A counter has 64 bits on each node. With this many digits, it takes nine billion increments.

@@ -5,7 +5,16 @@ using GossipCluster.Json;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Finds the items of a document whose object or text is gone. No reader sees them (docs/design.md#0078).</summary>
+/// <summary>Finds the items of a document whose object or text is gone. No reader sees them.</summary>
+/// <remarks>
+/// An edit leaves such an <i>orphan</i> if its object is removed at the same time. But an edit that has overtaken its creation looks the
+/// same. So the first primary sweeps orphans in a round of settling, once it has everything that all nodes had when the orphans arrived.
+/// They therefore stay while a node is unreachable.
+/// <para>
+/// Faulty memory can also take a marker, and a sweep would then delete the object on all nodes. So the primary first compares its items
+/// with their leaf of the hash tree, and does not sweep during an audit.
+/// </para>
+/// </remarks>
 internal sealed class Orphans : ISweeper
 {
     public static bool HasMarker(ItemTree tree, ReadOnlySpan<byte> place)

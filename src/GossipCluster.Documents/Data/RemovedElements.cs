@@ -3,8 +3,13 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Marks the edited elements that a remove takes with their text, if a retry can bring them back (docs/design.md#0107).</summary>
-/// <remarks>A mark is an owner item in an object that no text has. So it counts only for another attempt of its owner.</remarks>
+/// <summary>
+/// Marks the edited elements that a remove takes with their text, if a retry can bring them back (see <see cref="RepeatedElements"/>).
+/// </summary>
+/// <remarks>
+/// A mark is an owner item in an object that no text has. So it counts only for another attempt of its owner. A mark takes about 70 bytes
+/// until that write is settled. A node of 0.6 treats it as an orphan.
+/// </remarks>
 internal sealed class RemovedElements(OperationStager stager)
 {
     /// <summary>Below this part of the document, the marks have the paths of their elements.</summary>

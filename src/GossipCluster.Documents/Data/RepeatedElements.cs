@@ -1,7 +1,17 @@
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Gives an element the edits that were made to it in an object that does not show (docs/design.md#0107).</summary>
-/// <remarks>The attempts of a repeated write can land in rival objects. Their elements are the same, so they share their edits.</remarks>
+/// <summary>Gives an element the edits that were made to it in an object that does not show.</summary>
+/// <remarks>
+/// The attempts of a repeated write can land in rival objects. Their elements are the same, so they share their edits. <i>Rival objects</i>
+/// are two replacements of one object, or a replacement and an object with a marker. Only one of them shows, and a node that gets a retry
+/// cannot know where the first attempt went. An element must not show without an acknowledged edit, and hiding it instead would lose the
+/// edits in the winning object too.
+/// <para>
+/// So an edit names the write of its text as an owner. A read takes the edit from any rival object, if the array that shows has an attempt
+/// of that write. Increments and appends with the same id count once. A write that sets or removes a member of the element supersedes its
+/// items in all these objects. The cost is that the edits stay in both objects, so each read merges them.
+/// </para>
+/// </remarks>
 internal static class RepeatedElements
 {
     /// <summary>Moves such edits from the objects at a place into the one that shows.</summary>

@@ -3,7 +3,9 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Finds the notes which say that another attempt of a write was superseded in a rival object (docs/design.md#0107).</summary>
+/// <summary>
+/// Finds the notes which say that another attempt of a write was superseded in a rival object (see <see cref="RepeatedElements"/>).
+/// </summary>
 internal sealed class RivalNotes(ItemTree tree, byte root, KeyNotes notes)
 {
     private readonly Dictionary<ReadOnlyMemory<byte>, List<byte[]>> _pathsByPlace = new(ElementList.ByContent);

@@ -3,7 +3,9 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Says which orphans are edits of an element that another attempt has added, or may still add (docs/design.md#0107).</summary>
+/// <summary>
+/// Says which orphans are edits of an element that another attempt has added, or may still add (see <see cref="RepeatedElements"/>).
+/// </summary>
 internal sealed class SharedEdits(ItemTree tree, SettledItems settled)
 {
     private readonly Dictionary<ReadOnlyMemory<byte>, Sharing> _byPart = new(ElementList.ByContent);

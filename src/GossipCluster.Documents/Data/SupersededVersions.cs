@@ -4,7 +4,22 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Handles the owners and notes of the versions that a write supersedes (docs/design.md#0077).</summary>
+/// <summary>Handles the owners and notes of the versions that a write supersedes.</summary>
+/// <remarks>
+/// An edit supersedes a member of a creation. If the edit disappeared while that creation stayed, the object would lack the member. So each
+/// edit names its <i>owners</i>: the creations of its object, and the owners of the versions that it replaces. A write that removes or
+/// replaces an object also supersedes the owners of the edits inside it, even those that have not arrived.
+/// <para>
+/// That is needed because a delta can arrive without its past. Suppose that A and B each create a document, and B edits a member of both
+/// creations. A receives only the edit, and deletes the document. Without owners, B's creation would remain without that member. Refusing
+/// deltas without their past would stop fallbacks from storing edits, and would not help against retries or expiry.
+/// </para>
+/// <para>
+/// For the same reason, a version does not expire before its owners. And a replica that has an edit without its owner refuses a patch or
+/// default that would create the object, so that another primary coordinates it. Owners cost an edited member about 20 bytes and the name
+/// of a node.
+/// </para>
+/// </remarks>
 internal sealed class SupersededVersions(OperationStager stager, DeltaBuilder delta, DotSet.Builder stagedClock) : IRemoveNotes
 {
     // Beyond this number, a version no longer names creations that this replica knows to be gone.

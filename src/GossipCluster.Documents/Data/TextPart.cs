@@ -4,7 +4,9 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Names an element or a whole object in a stored text. Its edits are items below that name (docs/design.md#0084).</summary>
+/// <summary>
+/// Names an element or a whole object in a stored text. Its edits are items below that name (see <see cref="ArrayElements"/>).
+/// </summary>
 /// <remarks>In a path, it stands like a member, with a name that is no UTF-8: <c>FC + flags, id</c>.</remarks>
 /// <param name="Id">Follows from the text or its write. So it is the same for all attempts, and after a compaction of ids.</param>
 /// <param name="IsHeld">True if a version or append directly above has the text. False for an array inside a text further up.</param>

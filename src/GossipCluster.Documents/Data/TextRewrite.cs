@@ -5,7 +5,7 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Documents.Data;
 
 /// <summary>Sets members to the values that they show, so that no item keeps a changed or removed part, or a value that has lost.</summary>
-/// <remarks>Like any set, it wins over concurrent edits of that text. A purge rules these out (docs/design.md#0083).</remarks>
+/// <remarks>Like any set, it wins over concurrent edits of that text. A purge rules these out (see <c>PurgeStep</c>).</remarks>
 internal sealed class TextRewrite(OperationStager stager)
 {
     private readonly KeyCursor _cursor = stager.Cursor;

@@ -4,7 +4,7 @@ using static GossipCluster.Documents.Data.DocumentStep;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Stages steps on and inside an <see cref="EditedText"/> at the cursor (docs/design.md#0084).</summary>
+/// <summary>Stages steps on and inside an <see cref="EditedText"/> at the cursor (see <see cref="ArrayElements"/>).</summary>
 /// <remarks>Inside a text there are no markers: every new object is a text too. The items with that text are the owners.</remarks>
 internal sealed class TextStaging(OperationStager stager, ElementMatches matches)
 {

@@ -3,7 +3,17 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Documents.Data;
 
-/// <summary>Hides what an attempt did inside texts, if the last one of its write matched other elements (docs/design.md#0108).</summary>
+/// <summary>Hides what an attempt did inside texts, if the last one of its write matched other elements.</summary>
+/// <remarks>
+/// A match names elements by their content, so two attempts of one write can find different ones. Both sides of a network partition must
+/// accept the write, and neither can tell that it has the retry. The last attempt counts, because the client has seen at most its answer.
+/// The items of the earlier attempts are deleted together with their receipts.
+/// <para>
+/// The versions of an attempt stay if it has superseded something in a text, because an older value would show in their place. To undo
+/// that, each write would have to store what it replaces. A text also stays if another write has edited it. A node of 0.6 ignores the
+/// <see cref="Attempt"/> in a receipt, and shows all attempts.
+/// </para>
+/// </remarks>
 internal sealed class UndoneAttempts(ItemTree tree)
 {
     private readonly HashSet<UInt128>? _disputed = DisputedWrites.In(tree);

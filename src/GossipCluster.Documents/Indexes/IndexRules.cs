@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Documents.Indexes;
 
-/// <summary>The rules that make a query show what reads would show (docs/design.md#0080).</summary>
+/// <summary>The rules that make a query show what reads would show (see <c>PageCoordination</c>).</summary>
 /// <remarks>Virtual only for the simulator, which breaks them one by one to prove that it detects each break.</remarks>
 internal class IndexRules
 {

@@ -7,10 +7,18 @@ using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Indexes;
 
-/// <summary>One index of one replica. It is derived from the durable keys, and is never stored or sent (docs/design.md#0079).</summary>
+/// <summary>One index of one replica. It is derived from the durable keys, and is never stored or sent (docs/design.md#queries).</summary>
 /// <remarks>
 /// <see cref="IndexShape"/> describes the entries. The index is built in the order of <see cref="KeyTable.Walk"/>, and follows
 /// the changes of the keys that this walk has passed.
+/// <para>
+/// The index has the values that the replica shows, and those that it will show when items expire. The index of one pointer also has every
+/// other live version of its member, because another replica may have removed the version that wins here.
+/// </para>
+/// <para>
+/// A time that is not spelled as in RFC 3339 has two entries: its text and its moment. A query sees only one of the two, because entries at
+/// the other place would be candidates that it reads in vain. Prefixes use the text.
+/// </para>
 /// </remarks>
 internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable table, IndexRules rules)
 {

@@ -6,7 +6,11 @@ using GossipCluster.Documents.Indexes;
 
 namespace GossipCluster.Documents.Queries;
 
-/// <summary>Runs a <see cref="SearchTask"/> on replicas of one shard, which have the right values (docs/design.md#0088).</summary>
+/// <summary>Runs a <see cref="SearchTask"/> on replicas of one shard, which have the right values (docs/design.md#queries).</summary>
+/// <remarks>
+/// An entry of the index is enough for a match, unless its key has several entries, a cut value or an expiry. A search pauses between
+/// slices, and ends after a fixed amount of work.
+/// </remarks>
 /// <param name="task">The task.</param>
 /// <param name="sources">The replicas. There is at least one.</param>
 /// <param name="now">The time, in milliseconds since 1970 UTC.</param>

@@ -6,7 +6,7 @@ using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Documents.Shards;
 
-/// <summary>Finds one page of a query by reading all its candidates (docs/design.md#0080).</summary>
+/// <summary>Finds one page of a query by reading all its candidates (docs/design.md#queries).</summary>
 /// <remarks>
 /// <code>
 ///   scan the indexes --> read the candidates --> page full, or no more entries --> answer
@@ -16,6 +16,21 @@ namespace GossipCluster.Documents.Shards;
 /// A key is read once, and takes the first position that its value gives it. That need not be the position of its entry. A match is
 /// returned only when all candidates before it have been read. In an atomic bucket, a deciding read comes first. Its clock tells which
 /// indexes have all earlier decisions.
+/// <para>
+/// This strategy serves a range of one pointer or of keys: for other data types than documents, with <c>decide=all</c>, and while replicas
+/// differ by more than their logs show. A replica that has missed a write still has the entry of the old value, so only a read can decide
+/// whether a key matches. Outdated entries and expired keys cost reads that return nothing. A cursor is a position in the index, so it
+/// needs no state.
+/// </para>
+/// <para>
+/// Each value of a merged key is in the index of some replica, except the sum of concurrent increments. So a replica with sums also sends
+/// its clock. If no clock includes all others, the replicas name the keys that their logs show beyond the greatest clock, and these keys
+/// are read too. If a log no longer has these changes, the query waits for a sync.
+/// </para>
+/// <para>
+/// In an atomic bucket, a quorum of replicas would not be enough. It can lack a decision if it is in another region, or if one of its
+/// replicas runs on an old copy of its disk.
+/// </para>
 /// </remarks>
 internal sealed class PageCoordination : QueryStrategy
 {

@@ -8,7 +8,7 @@ using GossipCluster.Documents.Queries;
 
 namespace GossipCluster.Documents.Shards;
 
-/// <summary>Answers a query of a plain bucket from one replica of each partition (docs/design.md#0088).</summary>
+/// <summary>Answers a query of a plain bucket from one replica of each partition (docs/design.md#queries).</summary>
 /// <remarks>
 /// <code>
 ///   survey the clocks --> read the named keys --> search the greatest replicas --> answer
@@ -16,6 +16,7 @@ namespace GossipCluster.Documents.Shards;
 ///                                                   +--- some have more ----+
 /// </code>
 /// The replica with the greatest clock has all that a read quorum has, except for the keys that the others have named.
+/// <para>Equal clocks travel as hashes, and queries that wait for the same index share a survey.</para>
 /// </remarks>
 internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrategy
 {

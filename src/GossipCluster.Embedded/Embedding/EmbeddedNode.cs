@@ -10,7 +10,14 @@ using Microsoft.Extensions.Options;
 
 namespace GossipCluster.Node.Embedding;
 
-/// <summary>Runs the <see cref="NodeHost"/> inside an application. It starts before the application's services and stops after them (docs/design.md#0038).</summary>
+/// <summary>
+/// Runs the <see cref="NodeHost"/> inside an application. It starts before the application's services and stops after them.
+/// </summary>
+/// <remarks>
+/// The node keeps a host of its own, so that its authorization and limits do not change the application. The client calls that host's HTTP
+/// pipeline without a socket, so validation and errors are the same as over the network. The cost is that calls in the process pay for
+/// JSON, and that the application has a second HTTP port.
+/// </remarks>
 internal sealed partial class EmbeddedNode : IApplicationNode, IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);

@@ -3,10 +3,14 @@ using GossipCluster.Core.Data.Transactions;
 
 namespace GossipCluster.Redis.Atomic;
 
-/// <summary>Limits what one request does in an atomic bucket (docs/design.md#0066).</summary>
+/// <summary>Limits what one request does in an atomic bucket.</summary>
 /// <remarks>
 /// A script earns more work with each stored key that it uses for the first time. So it can go through all data of its bucket, while an
 /// endless loop soon ends. Its changes must still fit into one message, and into the free memory.
+/// <para>
+/// A fixed limit that ends an endless loop soon would also end a script that empties a long queue. The cost is that an endless loop that
+/// has read a large key can block its partition for minutes. The changes of a request are in memory several times until they are written.
+/// </para>
 /// </remarks>
 internal sealed class BucketBudget(BucketDraft draft)
 {

@@ -3,7 +3,11 @@ using GossipCluster.Core.Causality;
 namespace GossipCluster.Redis.Atomic;
 
 /// <summary>Names one blocking move. The move waits in its bucket, so that the request that brings an element also moves it.</summary>
-/// <remarks>Each command can be repeated. Its reply is an array with the result of the move, and empty while there is none.</remarks>
+/// <remarks>
+/// Each command can be repeated. Its reply is an array with the result of the move, and empty while there is none. Each renewal of a
+/// waiting move is a write. A blocking pop does not wait in the bucket: its node waits until the list has an element, and then pops. So no
+/// element is removed for a node that has died.
+/// </remarks>
 /// <param name="Session">A name that only one waiting client has. Once its move has a result, the next move can use it.</param>
 /// <param name="Number">Greater than that of the session's earlier moves.</param>
 public readonly record struct PendingMove(long Session, long Number)

@@ -13,7 +13,22 @@ namespace GossipCluster.Redis.Bitmaps;
 ///             generation.NNNN_register    up to 512 bytes, which replace those of the base from NNNN * 512 on
 /// </code>
 /// A chunk counts only while the head names its generation, and the base has the head's digest. The head is never rewritten, so a chunk
-/// cannot outlive the value into which it was written (docs/design.md#0102).
+/// cannot outlive the value into which it was written.
+/// <para>
+/// A chunk repeats the older bits around the written one. If it outlived a concurrent delete, as other items do, deleted bits would return.
+/// Splitting the base into chunks would have the same fault. One item for each bit would merge, but take hundreds of times the memory. The
+/// head has a digest because a restore changes dots and timestamps.
+/// </para>
+/// <para>
+/// Bit writes decide, because two concurrent versions of a chunk cannot be merged. SET and DEL stay plain, and undo concurrent bit writes.
+/// If one has seen the head, it removes the head. Otherwise the digest no longer fits, or the base is the same and the bit writes count as
+/// later.
+/// </para>
+/// <para>
+/// A string that was set and then changed everywhere is stored twice. Hidden chunks stay until the key is set, is deleted, gets new bits or
+/// expires, and HTTP shows them as a map. If a replica misses a write across two chunks, and has a later version of one of them, it shows
+/// half of that write until it catches up.
+/// </para>
 /// </remarks>
 internal static class BitmapLayout
 {

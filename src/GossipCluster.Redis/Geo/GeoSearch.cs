@@ -8,10 +8,19 @@ namespace GossipCluster.Redis.Geo;
 /// <summary>A place that a search has found, with its distance from the centre.</summary>
 internal sealed record GeoMatch(ScoredMember Member, double Metres);
 
-/// <summary>Finds the places in an area, by halving ranges of scores (docs/design.md#0105).</summary>
+/// <summary>Finds the places in an area, by halving ranges of scores.</summary>
 /// <remarks>
 /// The <em>cost</em> of a place is the number by which the reply is sorted. Ranges wait in the order of the lowest cost that they can
 /// contain. So a search with COUNT ends as soon as the next range cannot beat the worst of the matches that it keeps.
+/// <para>
+/// A place is a member of a sorted set, and its score is the geohash that Redis gives it. Scores with a common prefix form a rectangle, so
+/// the index of the sorted set is also a spatial tree. Places therefore need no stored form, merge rule or index of their own, but all
+/// places of a key are in one partition.
+/// </para>
+/// <para>
+/// Redis measures all places in up to nine cells around the centre, so its time grows with their density even with COUNT. This search
+/// avoids that, but its unsorted results have another order than in Redis.
+/// </para>
 /// </remarks>
 internal sealed class GeoSearch(KeyDraft key, ImmutableSortedSet<ScoredMember> members, GeoQuery query, GeoShape shape)
 {

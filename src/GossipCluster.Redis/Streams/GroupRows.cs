@@ -9,7 +9,7 @@ internal sealed record ConsumerRow(ReadOnlyMemory<byte> Name, long SeenAt, long 
 
 internal sealed record PendingRow(ReadOnlyMemory<byte> Consumer, PendingEntry Entry);
 
-/// <summary>The stored form of one consumer group: elements of a set, whose order serves as its indexes (docs/design.md#0101).</summary>
+/// <summary>The stored form of one consumer group: elements of a set, whose order serves as its indexes.</summary>
 /// <remarks>
 /// A row begins with its key, which ends at the bar. Names are prefixed, ids are big-endian, and numbers are varints.
 /// <code>
@@ -18,6 +18,14 @@ internal sealed record PendingRow(ReadOnlyMemory<byte> Consumer, PendingEntry En
 ///        02 group 02 id(16)      | consumer delivered-at deliveries
 ///        02 group 03 consumer id(16)
 /// </code>
+/// <para>
+/// The rows are in the key of their stream. Deletes, expiry, renames, replication and backups handle whole keys, and so need not know about
+/// groups. A pending list in one value would be rewritten by each XACK, and an index in memory would have to be built after each failover.
+/// </para>
+/// <para>
+/// The cost is that a pending entry has two rows, which both repeat the names, and that each delivery is an event in the change feed of the
+/// key. A blocked consumer waits with a read that changes nothing, so after an XADD it needs two decisions: one to wake, and one to read.
+/// </para>
 /// </remarks>
 internal sealed class GroupRows(ReadOnlyMemory<byte> group)
 {

@@ -66,7 +66,7 @@ public readonly record struct StreamId(UInt128 Number)
     }
 }
 
-/// <summary>An entry of a stream, which is one element of a list (docs/design.md#0063).</summary>
+/// <summary>An entry of a stream, which is one element of a list.</summary>
 /// <remarks><c>element := varint(milliseconds) varint(sequence) word(prefixed)...</c></remarks>
 /// <param name="Id">Greater than those of the elements before it.</param>
 /// <param name="Words">Fields and values in turn.</param>

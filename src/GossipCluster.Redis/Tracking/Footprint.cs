@@ -15,7 +15,7 @@ public readonly record struct ReadKey(int Command, Key Key, long LifeMs, bool Ch
 /// <summary>A key that a request has changed, and the dots of these changes.</summary>
 public readonly record struct ChangedKey(Key Key, DotSet Dots);
 
-/// <summary>The keys that a request has read and changed, as the replica that ran it reports them (docs/design.md#0104).</summary>
+/// <summary>The keys that a request has read and changed, as the replica that ran it reports them (see <see cref="Tracker"/>).</summary>
 /// <param name="Clock">Exactly the changes that the request has seen, including its own.</param>
 /// <param name="Reads">The keys whose values the replies show.</param>
 /// <param name="Changes">Each changed key once.</param>

@@ -5,10 +5,35 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Redis.Tracking;
 
-/// <summary>Decides which keys the Redis clients of one node must drop from their caches (docs/design.md#0104).</summary>
+/// <summary>Decides which keys the Redis clients of one node must drop from their caches.</summary>
 /// <remarks>
 /// Invariant: if a client has a reply that lacks a change of its key, then an invalidation waits for that client, or the key is tracked
 /// and the change is still to be reported. There are two feeds of names, for the plain and for the atomic databases.
+/// <para>
+/// Reads and feeds can use different replicas, so the order of their messages proves nothing, and the tracker compares their clocks. If
+/// replicas kept the tracked keys instead, these tables would have to survive failovers and changes of the ring. The tracker takes the
+/// <see cref="Footprint"/> of a request when the reply is written, so no invalidation on that connection can overtake the reply.
+/// </para>
+/// <list type="bullet">
+/// <item>If the feed has reported a write that a read did not see, the read is invalidated at once.</item>
+/// <item>
+/// A read can see a write that never reaches the feed, because its disk is lost. If the feed lacks such dots for 15 s, everything is
+/// invalidated.
+/// </item>
+/// <item>
+/// A node with a slower clock can return a value after the feed has reported its expiry. So the footprint has the time that is left, and
+/// the tracker sets a timer.
+/// </item>
+/// <item>
+/// A client can read from its cache right after its write. So its changes are reported with the reply, and the feed's report of the same
+/// dots is ignored.
+/// </item>
+/// </list>
+/// <para>
+/// Each node with a tracking client receives the names of all changed keys. A clock covers a whole partition, so a read from a lagging
+/// replica is invalidated even if its own key is current. Each process numbers its connections from a random start, so a REDIRECT that
+/// reaches another node finds no connection.
+/// </para>
 /// </remarks>
 /// <param name="bytesMax">The memory for tracked keys. To stay below it, the keys with the oldest reads are invalidated.</param>
 public sealed class Tracker(long bytesMax)

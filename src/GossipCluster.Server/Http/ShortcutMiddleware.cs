@@ -9,7 +9,7 @@ using Microsoft.AspNetCore.Routing.Patterns;
 
 namespace GossipCluster.Node.Http;
 
-/// <summary>Passes reads of one key, and small writes, atomic batches and queries, straight to their endpoint (decision 0041).</summary>
+/// <summary>Passes reads of one key, and small writes, atomic batches and queries, straight to their endpoint.</summary>
 /// <remarks>
 /// It takes only requests that the rest of the pipeline would pass on unchanged. It refuses nothing: every other request goes through the
 /// pipeline. Kestrel still parses them, which takes only a small part of a request's time.

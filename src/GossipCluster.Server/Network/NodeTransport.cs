@@ -34,8 +34,9 @@ internal sealed class TransportSetup(LinkIdentity? identity, ILogger log) : Setu
 
 /// <summary>The connections of Akka.Remote, over a <see cref="NodePort"/>.</summary>
 /// <remarks>
-/// Akka's own transport loses the first message of a connection if it arrives before Akka has registered its reader, which happens with TLS when two nodes connect at the same moment
-/// (decision 0033). This one keeps messages until the reader is registered. The settings are those of Akka's transport.
+/// Akka's own transport loses the first message of a connection if it arrives before Akka has registered its reader, which happens with TLS
+/// when two nodes connect at the same moment. This one keeps messages until the reader is registered. The settings are those of Akka's
+/// transport.
 /// </remarks>
 internal sealed class NodeTransport : Transport
 {

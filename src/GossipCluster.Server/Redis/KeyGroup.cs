@@ -7,6 +7,10 @@ using GossipCluster.Redis.Atomic;
 namespace GossipCluster.Node.Redis;
 
 /// <summary>The calls of one key in a batch. They go to the store as one operation, which keeps their order.</summary>
+/// <remarks>
+/// If one of the calls must decide, the others become part of that decision. If the decision is refused, those that need no majority run
+/// again as plain commands.
+/// </remarks>
 internal struct KeyGroup(KeyCall first)
 {
     private KeyCall? _last;

@@ -11,7 +11,12 @@ namespace GossipCluster.Node.Security;
 /// <remarks>
 /// At each start the node makes a key and a self-signed certificate. The certificate carries a proof: an HMAC of its public key, made with a key from the cluster secret. A node
 /// accepts exactly the certificates whose proof is right. TLS itself shows that the other side has the private key, so a copied proof is worth nothing. Authorities, host names
-/// and dates do not count: nothing expires, and a wrong clock cuts nobody off (decision 0033).
+/// and dates do not count: nothing expires, and a wrong clock cuts nobody off.
+/// <para>
+/// Certificates from a company's authority would have to be renewed, and would let any of its machines join. TLS 1.3 with a pre-shared key
+/// would fit, but .NET does not offer that. Anybody who connects sees the proof, and could guess a weak secret offline, so the secret must
+/// be random. Akka.Remote also runs in untrusted mode, in which peers reach only a few named actors.
+/// </para>
 /// </remarks>
 internal sealed partial class LinkIdentity(ClusterSecret secret, ILogger log)
 {

@@ -5,7 +5,7 @@ using OpenTelemetry.Metrics;
 namespace GossipCluster.Node.Telemetry;
 
 /// <summary>Collects the metrics of a node in an application that lacks the package GossipCluster.Node.</summary>
-/// <remarks>OpenTelemetry's exporter for Prometheus is a prerelease, and an application must not get one (docs/design.md#0038).</remarks>
+/// <remarks>OpenTelemetry's exporter for Prometheus is a prerelease, and an application must not get one.</remarks>
 internal sealed class EmbeddedMetrics : IDisposable
 {
     private readonly Lock _gate = new();

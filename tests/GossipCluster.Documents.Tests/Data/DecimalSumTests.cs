@@ -6,7 +6,7 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Documents.Tests.Data;
 
-/// <summary>Increments with decimal places (docs/design.md#0085).</summary>
+/// <summary>Increments with decimal places (see <c>MemberSum</c>).</summary>
 public sealed class DecimalSumTests
 {
     private readonly DocumentCopies _copies = new();

@@ -6,7 +6,7 @@ using static GossipCluster.Documents.Tests.Data.DocumentCopies;
 
 namespace GossipCluster.Documents.Tests.Data;
 
-/// <summary>Each wrong design of documents has a story in which it fails (docs/design.md#0076).</summary>
+/// <summary>Each wrong design of documents has a story in which it fails (docs/design.md#documents).</summary>
 public sealed class DocumentCounterExamples
 {
     [Theory]

@@ -7,7 +7,7 @@ using static GossipCluster.Documents.Tests.Data.DocumentCopies;
 
 namespace GossipCluster.Documents.Tests.Data;
 
-/// <summary>Edits of the elements of arrays (docs/design.md#0084).</summary>
+/// <summary>Edits of the elements of arrays (docs/design.md#documents).</summary>
 public sealed class ElementTests
 {
     private readonly DocumentCopies _copies = new();

@@ -13,7 +13,7 @@ using static GossipCluster.Documents.Tests.Data.DocumentCopies;
 
 namespace GossipCluster.Documents.Tests.Data;
 
-/// <summary>A repeated write adds its elements to rival objects. A has the object that loses (docs/design.md#0107).</summary>
+/// <summary>A repeated write adds its elements to rival objects. A has the object that loses (see <c>RepeatedElements</c>).</summary>
 public sealed class RepeatedElementTests
 {
     private const string Elements = "[{'id':1,'n':0,'s':[0]},{'id':2,'n':0,'s':[0]}]";

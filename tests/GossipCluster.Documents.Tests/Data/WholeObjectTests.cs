@@ -9,7 +9,7 @@ using static GossipCluster.Documents.Tests.Data.DocumentCopies;
 
 namespace GossipCluster.Documents.Tests.Data;
 
-/// <summary>Objects that are replaced as one value (docs/design.md#0084).</summary>
+/// <summary>Objects that are replaced as one value.</summary>
 public sealed class WholeObjectTests
 {
     private readonly DocumentCopies _copies = new();

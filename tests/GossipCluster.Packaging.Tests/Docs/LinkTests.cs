@@ -26,8 +26,22 @@ public sealed partial class LinkTests
             from match in Citation().Matches(File.ReadAllText(Repository.PathOf(file)))
             select (File: file, Target: match.Value)).ToList();
 
-        Assert.Contains(citations, citation => citation.Target.Contains("design.md#00", StringComparison.Ordinal));
+        Assert.Contains(citations, citation => citation.Target.StartsWith("docs/design.md#", StringComparison.Ordinal));
         Assert.All(citations.Where(citation => !Exists(citation.Target)), citation => Assert.Fail($"{citation.File}: {citation.Target}"));
+    }
+
+    /// <summary>A reason is in an essay, which is cited by its heading, or in the comment of its class.</summary>
+    [Fact]
+    public void Nothing_cites_the_design_by_a_number()
+    {
+        var pages = Page.All.Select(page => page.Name);
+        var numbered =
+            from file in Repository.SourcesIn("src", "tests", "hocon", "docker").Union(pages, StringComparer.Ordinal)
+            from match in NumberedCitation().Matches(File.ReadAllText(Repository.PathOf(file)))
+            select $"{file}: '{match.Value}' must name an essay of docs/design.md, or the class that has the reason.";
+
+        Assert.All(numbered, Assert.Fail);
+        Assert.DoesNotContain(Page.Of("docs/design.md").Anchors, anchor => char.IsAsciiDigit(anchor[0]));
     }
 
     [Fact]
@@ -93,4 +107,7 @@ public sealed partial class LinkTests
 
     [GeneratedRegex(@"\bdocs/[\w/-]+\.md(#[\w-]+)?", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Citation();
+
+    [GeneratedRegex(@"design\.md#\d+|\b[Dd]ecisions? 0\d{3}\b", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex NumberedCitation();
 }

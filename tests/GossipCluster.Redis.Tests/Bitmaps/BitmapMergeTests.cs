@@ -6,7 +6,7 @@ using static GossipCluster.Core.Tests.TestReplicas;
 
 namespace GossipCluster.Redis.Tests.Bitmaps;
 
-/// <summary>Bit writes decide, so they follow each other. Plain writes can be concurrent with them (docs/design.md#0102).</summary>
+/// <summary>Bit writes decide, so they follow each other. Plain writes can be concurrent with them (see <c>BitmapLayout</c>).</summary>
 public sealed class BitmapMergeTests
 {
     [Theory]

@@ -7,7 +7,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Atomic;
 
-/// <summary>Renames without a copy (docs/design.md#0065). Here every key counts as large.</summary>
+/// <summary>Renames without a copy (see <c>Aliases</c>). Here every key counts as large.</summary>
 public sealed class AliasTests
 {
     private static readonly string[] Names = ["a", "b", "c", "d"];

@@ -8,7 +8,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Atomic;
 
-/// <summary>Atomic buckets (docs/design.md#0063). A, B and C vote, and A proposes.</summary>
+/// <summary>Atomic buckets (docs/design.md#transactions). A, B and C vote, and A proposes.</summary>
 public sealed class BucketTests
 {
     internal static readonly DecidingMutant[] OwnMutants =

@@ -7,7 +7,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Atomic;
 
-/// <summary>Consumer groups (docs/design.md#0101). A, B and C vote, and A proposes.</summary>
+/// <summary>Consumer groups (see <c>GroupRows</c>). A, B and C vote, and A proposes.</summary>
 public sealed class ConsumerGroupTests
 {
     private const string Read = "XREADGROUP GROUP g ann COUNT 1 STREAMS s >";

@@ -3,7 +3,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Atomic;
 
-/// <summary>Blocking moves in an atomic bucket (docs/design.md#0063). A, B and C vote, and A proposes.</summary>
+/// <summary>Blocking moves in an atomic bucket. A, B and C vote, and A proposes.</summary>
 public sealed class WaitingMoveTests
 {
     private const string Lists = "LRANGE todo 0 -1; LRANGE doing 0 -1";

@@ -2,7 +2,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>Clients set bits in three chunks, with the faults of a <see cref="DecidingRun"/> (docs/design.md#0102).</summary>
+/// <summary>Clients set bits in three chunks, with the faults of a <see cref="DecidingRun"/> (see <c>BitmapLayout</c>).</summary>
 public sealed class BitmapTests
 {
     // The values of a run. Each has its own bit, whose offset is a hundred times the value.

@@ -2,7 +2,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>Decisions in random runs (docs/design.md#0048).</summary>
+/// <summary>Decisions in random runs (docs/design.md#consensus).</summary>
 public sealed class DecidingTests
 {
     /// <summary>For each mutant without a story, a seed that detects it.</summary>

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Decisions;
 
-/// <summary>A proposal that travels with its barrier (docs/design.md#0048).</summary>
+/// <summary>A proposal that travels with its barrier (docs/deciding.md#early-drafts).</summary>
 public sealed class EarlyDraftTests
 {
     internal static readonly Dictionary<DecidingMutant, Func<Story, bool>> Stories = new()

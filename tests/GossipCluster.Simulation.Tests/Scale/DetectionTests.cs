@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
-/// <summary>Failure detection by gossip (docs/design.md#0060). Each rule has a case without it, which must miss the bound.</summary>
+/// <summary>Failure detection by gossip (docs/design.md#membership). Each rule has a case without it, which must miss the bound.</summary>
 [Slow]
 public sealed class DetectionTests
 {

@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Scale;
 
-/// <summary>A node pays for its own partitions only (docs/design.md#0059).</summary>
+/// <summary>A node pays for its own partitions only (see <c>Inquiries</c>).</summary>
 [Slow]
 public sealed class ScaleTests
 {

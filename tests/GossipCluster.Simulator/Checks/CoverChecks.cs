@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Simulation.Tests.Checks;
 
-/// <summary>Checks which items the cover of a write names (docs/design.md#0045). The checks of expiry rely on that.</summary>
+/// <summary>Checks which items the cover of a write names (see <c>Covers</c>). The checks of expiry rely on that.</summary>
 internal static class CoverChecks
 {
     /// <summary>Call it when the write has become durable on its coordinator.</summary>

@@ -12,6 +12,10 @@ namespace GossipCluster.Actors.Storage.Postgres;
 /// <remarks>
 /// When the server ends that connection, it releases the lock and accepts no more writes over it. So the next holder of the lock sees everything that was written
 /// before, and there is never a second writer.
+/// <para>
+/// The lock protects only the log. Snapshots and deletions use connections without the lock, so such a statement from an old process can
+/// still reach the server after a new process has taken the lock.
+/// </para>
 /// </remarks>
 internal sealed class PostgresDatabase(StorageOptions options) : SqlDatabase
 {

@@ -15,6 +15,10 @@ internal readonly record struct LogEnd(long Position, bool IsAsLeft);
 /// <remarks>
 /// While one event is being written, the next requests wait and then share an event. If the outcome of a write is unknown, the same event is written again at the next
 /// position, until one copy is known to be durable. This keeps the order, loses nothing, and readers skip the copies.
+/// <para>
+/// Databases hang, fill up, and can store a write that they reported as failed. Each event also has a checksum and the position of its
+/// predecessor, so damage and missing rows stop a start.
+/// </para>
 /// </remarks>
 internal sealed class LogWriter(StorageOptions options, ulong incarnation, bool needsFence)
 {

@@ -14,6 +14,10 @@ namespace GossipCluster.Actors.Storage.Service;
 ///   SnapshotWanted --> shard --> chunk --> row --> the next chunk ... after the last: new list of snapshots --> rows of the old snapshot are deleted
 /// </code>
 /// The chunks count only once the new list of snapshots is on disk. Until then the snapshot before is valid.
+/// <para>
+/// A start repeats each id compaction that is in the log, and that rewrites all keys of a replica. So such a replica gets a new snapshot
+/// after 15 minutes. The cost is that after a restart of a node, its peers write the shared replicas to disk once more.
+/// </para>
 /// </remarks>
 internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions options, IActorRef storage, ILoggingAdapter log)
 {

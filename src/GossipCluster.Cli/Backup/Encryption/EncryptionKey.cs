@@ -3,6 +3,9 @@ using GossipCluster.Commands.Security;
 namespace GossipCluster.Cli.Backup.Encryption;
 
 /// <summary>A key of the operator. Its text has the form of a cluster secret, whose checksum reveals a typing error.</summary>
+/// <remarks>
+/// The key is symmetric, because each run reads the earlier backups and verifies its own. All backups of a chain have the same key.
+/// </remarks>
 internal sealed class EncryptionKey
 {
     private const int IdBytes = 8;

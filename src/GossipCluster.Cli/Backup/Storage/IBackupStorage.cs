@@ -1,7 +1,11 @@
 namespace GossipCluster.Cli.Backup.Storage;
 
 /// <summary>The place that holds the files of backups. It knows their names, and nothing of their content.</summary>
-/// <remarks>Failures are <see cref="IOException"/>s. Call <see cref="LockAsync"/> before any method that writes or deletes.</remarks>
+/// <remarks>
+/// Failures are <see cref="IOException"/>s. Call <see cref="LockAsync"/> before any method that writes or deletes. Only the command
+/// <c>gossip backup</c> stores and encrypts backups, so nodes and embedded applications need neither an S3 client nor the key. The cost is
+/// that the machine that makes backups can read and delete them. A finished backup is never changed.
+/// </remarks>
 internal interface IBackupStorage : IDisposable
 {
     /// <summary>The folder or the address, for messages.</summary>

@@ -1,9 +1,14 @@
 namespace GossipCluster.Cli.Backup.Storage;
 
-/// <summary>Lets one command at a time write below an S3 address (docs/design.md#0070).</summary>
+/// <summary>Lets one command at a time write below an S3 address.</summary>
 /// <remarks>
 /// Each command writes an object of its own, and then lists them all. Of two commands, at least one sees the other and gives way.
 /// All times are those of the server, so the clocks of the commands do not matter.
+/// <para>
+/// The lock uses only basic requests, because not every S3-compatible server has conditional writes. The lock is a lease: a writer that
+/// stops for five minutes right after a renewal still completes one step. It may then finish a backup whose files are gone, which its own
+/// verification reports.
+/// </para>
 /// </remarks>
 internal sealed class S3Lock : IAsyncDisposable
 {

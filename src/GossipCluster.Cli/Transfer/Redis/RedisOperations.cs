@@ -7,7 +7,7 @@ using GossipCluster.Redis.Bitmaps;
 
 namespace GossipCluster.Cli.Transfer.Redis;
 
-/// <summary>Turns a part of a Redis collection into an operation on the map that stores it (docs/design.md#0043).</summary>
+/// <summary>Turns a part of a Redis collection into an operation on the map that stores it.</summary>
 internal static class RedisOperations
 {
     public static JsonNode Of(RedisData part) => Update(part switch

@@ -5,12 +5,16 @@ namespace GossipCluster.Core.Cluster.Detection;
 /// <summary>Decides which peers are reachable, at a cost that does not grow with the cluster. It is pure.</summary>
 /// <remarks>
 /// Only its own <see cref="Link"/> makes a peer reachable or unreachable. Gossip says which closed links are worth opening
-/// (SWIM: Das, Gupta, Motivala, 2002; docs/design.md#0060).
+/// (SWIM: Das, Gupta, Motivala, 2002; docs/design.md#membership).
 /// <code>
 ///   a link is slow or fails --> helpers probe too --> all fail: rumour --> not refuted in time --> every member probes it
 ///   most links fail at once --> probe all members
 /// </code>
 /// After each input, the caller sends what <see cref="Link.NextHead"/> returns for the <see cref="Connected"/> links.
+/// <para>
+/// Probes use the links, because UDP would need another port and its own encryption. So a closed link takes one round trip to open, and
+/// more if it needs a connection. On the small side of a network partition, a node needs 5 s to learn which members it can still reach.
+/// </para>
 /// </remarks>
 internal sealed class FailureDetector
 {

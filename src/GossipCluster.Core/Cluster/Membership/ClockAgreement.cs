@@ -17,7 +17,8 @@ public readonly record struct ClockReading(TimeSpan Machine, TimeSpan Used, Time
 /// <summary>Decides which time of day a node uses: that of its machine, unless other clocks show that it is wrong.</summary>
 /// <remarks>
 /// The right time is that of a majority of the members. Without such a majority, the time that one has confirmed last runs on, by the
-/// monotonic clock. So no node follows a jump before a majority has made it (docs/design.md#0054).
+/// monotonic clock. So no node follows a jump before a majority has made it (docs/design.md#time-and-expiry).
+/// <para>The readings add about 20 bytes to each heartbeat.</para>
 /// </remarks>
 public sealed class ClockAgreement
 {

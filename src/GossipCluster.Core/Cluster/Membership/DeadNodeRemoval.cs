@@ -12,7 +12,16 @@ namespace GossipCluster.Core.Cluster.Membership;
 ///   this node finds that it was removed as dead     --> handoff --> it joins again
 /// </code>
 /// Votes are metadata, so they survive restarts. A member has one open vote at most, so two removals never have a majority at the same
-/// time (docs/design.md#0058).
+/// time (docs/design.md#membership).
+/// <para>
+/// A time limit on votes would not do: a node can write a removal, be cut off until the votes have expired, and deliver it afterwards. The
+/// cost is that an operator must remove one of two dead nodes if the votes are split between them. With <c>remove-dead-after</c>, the
+/// members also exchange reports for the guards every second while one of them is unreachable.
+/// </para>
+/// <para>
+/// A living member <i>refutes</i> the votes by writing its ring entry again, which changes the version of the ring. It raises the epoch by
+/// two, so that its entry also wins against a removal that some node has written but could not send yet.
+/// </para>
 /// </remarks>
 public sealed class DeadNodeRemoval
 {

@@ -23,6 +23,15 @@ public enum EnterStep
 }
 
 /// <summary>Decides how a node enters the ring and when it joins Akka.Cluster alone.</summary>
+/// <remarks>
+/// Only the first seed forms a cluster. Two clusters with the same name and number of partitions merge when they meet, unless
+/// <see cref="ClusterOrigin"/> forbids it. So a first seed that has lost its disk and formed a new cluster finds its way back.
+/// <para>
+/// A node that has other seeds but is alone in its ring may be such a seed. Until a second node joins, it only adds stock to limits, and
+/// settles no ids. If the first other primary that it meets has already synced with others, the cluster is older than this node's disk. The
+/// node then syncs like a new primary.
+/// </para>
+/// </remarks>
 public static class EnterDecision
 {
     /// <summary>Returns the next step.</summary>

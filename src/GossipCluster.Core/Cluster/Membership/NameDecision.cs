@@ -13,11 +13,21 @@ public enum NameStep
     Yield,
 }
 
-/// <summary>Decides which of several processes with the same node name is the node (decision 0029).</summary>
+/// <summary>Decides which of several processes with the same node name is the node.</summary>
 /// <remarks>
 /// Metadata holds the address of the last process that took the name. A process that starts may take the name from a process that does not answer:
 /// that is how a node that hangs is replaced. A process that lost the name takes it back only if nothing listens at the other address: the other
 /// process is in service under the name, and a missing answer can just be late.
+/// <para>
+/// A second process looks like a node that has moved. Members cannot tell the two apart quickly, because a killed process counts as
+/// reachable for 2 s, so a start can take that much longer. Preferring the older process would let a machine that hung push out its
+/// replacement. A process that takes the name raises the epoch of the node's entry by 1,000, so that late updates from the old process
+/// lose. If two processes still get one name, the order of metadata entries picks one.
+/// </para>
+/// <para>
+/// While a node reaches one process under a name, it accepts nothing from another one. That keeps out a clone of a disk that took the name
+/// in isolation. Some cases need an operator (docs/operate/operating.md#two-processes-with-one-name).
+/// </para>
 /// </remarks>
 public static class NameDecision
 {

@@ -55,6 +55,11 @@ public sealed record SplitVerdict(SplitState Standing, ClusterSide Other, Immuta
 /// </code>
 /// No node moves while the network is cut, because then some nodes are unreachable. Only one node is away at a time: the node that moves is away
 /// itself, and the next node waits until it has joined a side again. While a ring member is down, healing waits. That does no harm, because data does not depend on it.
+/// <para>
+/// An ActorSystem can join only once, so two Akka.Clusters never merge, and DistributedData and DistributedPubSub would stay split. A node
+/// that moves is away for some seconds, because its shards restart too. Moving them to the new ActorSystem would need code that seldom
+/// runs, and an ActorSystem of their own would double the cost of an idle node.
+/// </para>
 /// </remarks>
 /// <param name="self">This node.</param>
 /// <param name="splitAfter">How long the state must have been unchanged before a node moves.</param>

@@ -17,6 +17,10 @@ public enum Capability : byte
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
+/// <remarks>
+/// A release may only append fields to the facts of a node, so that older nodes can still read them. The names of earlier capabilities stay
+/// in the list, but no code asks for them.
+/// </remarks>
 /// <param name="Bits">Bit n is the capability with number n. The bits of newer versions are kept unchanged.</param>
 public readonly record struct Capabilities(ulong Bits)
 {

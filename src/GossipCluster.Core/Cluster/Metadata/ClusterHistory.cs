@@ -2,7 +2,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Cluster.Metadata;
 
-/// <summary>Which cluster this one continues, and whether a backup is being restored into it (docs/design.md#0095).</summary>
+/// <summary>Which cluster this one continues, and whether a backup is being restored into it (docs/design.md#offline-devices).</summary>
 /// <param name="Family">The same in a cluster and in all that have taken its place by a restore. It is the id of the first one.</param>
 /// <param name="Era">0 in that first cluster. Random in the others, because a counter would repeat if a backup is restored twice.</param>
 public sealed record ClusterHistory(ulong Family, ulong Era)

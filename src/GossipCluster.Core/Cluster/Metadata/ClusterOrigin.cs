@@ -4,7 +4,16 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Cluster.Metadata;
 
-/// <summary>When a cluster began, and when it last received a copy of data (docs/design.md#0053).</summary>
+/// <summary>When a cluster began, and when it last received a copy of data.</summary>
+/// <remarks>
+/// A cluster refuses clusters of its name that were formed before its last restore or import began. A restore writes values as new writes,
+/// so a merge with the original cluster would double each counter. Refusing every cluster with another id would also refuse a first seed
+/// that has lost its disk. Refusing only the source is impossible, because an import does not know where its file came from.
+/// <para>
+/// The rule compares the clocks of two machines. It also refuses a cluster that was formed in a network partition before an import. A clone
+/// of a disk has the same origin, so <c>NameDecision</c> must keep it out.
+/// </para>
+/// </remarks>
 /// <param name="Id">See <see cref="ClusterFacts.Id"/>.</param>
 /// <param name="FormedAt">In milliseconds since 1970 UTC; 0 if an older version formed it.</param>
 /// <param name="LoadedAt">When the last restore or import began; 0 if there was none.</param>

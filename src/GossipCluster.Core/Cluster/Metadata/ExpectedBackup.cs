@@ -2,7 +2,8 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Cluster.Metadata;
 
-/// <summary>The first backup of a cluster, which a schedule has announced but not made yet (docs/design.md#0071).</summary>
+/// <summary>The first backup of a cluster, which a schedule has announced but not made yet (see <see cref="LastBackup"/>).</summary>
+/// <remarks>In the Helm chart, a hook announces it, because the backup's pod may never start.</remarks>
 /// <param name="AnnouncedAt">In milliseconds since 1970 UTC, by the clock of the node that was told.</param>
 /// <param name="OverdueHours">How long after that the backup is overdue; 0 if the announcement is withdrawn.</param>
 public readonly record struct ExpectedBackup(long AnnouncedAt, long OverdueHours)

@@ -2,7 +2,15 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Cluster.Metadata;
 
-/// <summary>The last backup of the cluster that was read back and verified (docs/design.md#0071).</summary>
+/// <summary>The last backup of the cluster that was read back and verified.</summary>
+/// <remarks>
+/// The schedule runs outside the cluster, because one inside would need a leader. But a job that no longer runs cannot report that, so the
+/// cluster watches it. The job says when its next backup is overdue. So nodes need no setting, and a single backup by hand starts no alert.
+/// <para>
+/// The cluster does not learn that a backup was deleted later. There is one entry, so a working schedule hides a second one that fails. A
+/// token that may read all data can report a backup, and thus silence the alert.
+/// </para>
+/// </remarks>
 /// <param name="VerifiedAt">In milliseconds since 1970 UTC, by the clock of the node that was told.</param>
 /// <param name="OverdueHours">The age from which the next backup is overdue; 0 if none is expected.</param>
 public readonly record struct LastBackup(long VerifiedAt, long OverdueHours)

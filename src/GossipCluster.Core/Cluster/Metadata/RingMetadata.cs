@@ -8,6 +8,9 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Cluster.Metadata;
 
 /// <summary>Computes the ring from metadata, and the metadata entries that change it.</summary>
+/// <remarks>
+/// The version of the ring is a hash, because a counter could be equal for two different rings on the two sides of a network partition.
+/// </remarks>
 public static class RingMetadata
 {
     /// <summary>Computes the ring from the ring entries of a table.</summary>

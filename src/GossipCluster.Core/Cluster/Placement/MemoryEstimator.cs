@@ -3,10 +3,15 @@ using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Cluster.Placement;
 
-/// <summary>Estimates how full each node is after a change of the ring, from the reports of the nodes (docs/design.md#0069).</summary>
+/// <summary>Estimates how full each node is after a change of the ring, from the reports of the nodes.</summary>
 /// <remarks>
 /// A node needs its fixed memory, and the size of each partition of which it is a primary. So weights, zones, regions and n_vals count
 /// exactly as they do for placement, and a large partition counts with its own size. Immutable and pure.
+/// <para>
+/// An estimate from the weights alone would miss a large atomic bucket. A removal that fills the other nodes turns the loss of one copy
+/// into the loss of all writes, so an automatic removal waits until the data fits. Meanwhile, the keys of the dead node have one copy
+/// fewer. Each report takes about 8 bytes for each replica.
+/// </para>
 /// </remarks>
 public sealed class MemoryEstimator
 {

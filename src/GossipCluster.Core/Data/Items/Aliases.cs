@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Lets a large value in an atomic bucket change its name without moving its items (docs/design.md#0065).</summary>
+/// <summary>Lets a large value in an atomic bucket change its name without moving its items.</summary>
 /// <remarks>
 /// An <i>alias</i> is an item with the name under which clients see its key. Keys only swap names, so the aliases form cycles. The key
 /// that has the value of a name is the <i>home</i> of that name. After <c>RENAME a b</c>:
@@ -8,6 +8,14 @@ namespace GossipCluster.Core.Data.Items;
 ///   key a: alias b, the items         the home of b
 ///   key b: alias a                    the home of a
 /// </code>
+/// <para>
+/// Items belong to their key, and a proposal cannot carry a copy of 1 GiB. A move as a new kind of delta would not commute with other
+/// deltas: rule 3 (join). With a table of names in a hidden key, a feed or a backup could see a value before its new name.
+/// </para>
+/// <para>
+/// The cost is that each step in an atomic bucket looks for an alias. A renamed value that expires leaves two aliases, until one of the
+/// names is written again.
+/// </para>
 /// </remarks>
 public static class Aliases
 {

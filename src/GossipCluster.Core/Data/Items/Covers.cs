@@ -3,12 +3,21 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Gives times to items that have none, or that a fast clock has dated after the end of their key (docs/design.md#0045).</summary>
+/// <summary>Gives times to items that have none, or that a fast clock has dated after the end of their key.</summary>
 /// <remarks>
 /// <code>
 /// payload of 08 := lifespan dots      the items with these dots count as written with this lifespan
 /// </code>
 /// An item belongs to the cover that names it and ends last. An item that no cover names keeps its own time, or does not expire.
+/// <para>
+/// In a bucket type without <c>ttl</c>, each write to a key with an expiry replaces its <i>cover</i>: one item with the time of the write
+/// and the dots of all unexpired items. The usual rules of expiry then apply to these items (docs/design.md#time-and-expiry).
+/// </para>
+/// <para>
+/// Times in all items would make every key larger. Writing the items again with times would undo concurrent removes. An expiry record that
+/// simply hid the whole key would also hide new data from a node that has not received the record. The cost is one more item in each such
+/// write, and that data can outlive its key.
+/// </para>
 /// </remarks>
 public sealed class Covers
 {

@@ -15,6 +15,10 @@ namespace GossipCluster.Core.Data.Items;
 /// groups: varint count, each: below(1) path(prefixed) runs: varint count, each: varint id number, ranges
 /// </code>
 /// A group lists superseded dots and where their items are: at exactly this path or, with below = 1, anywhere below it.
+/// <para>
+/// A receiver checks a delta and logs it without any conversion, and recovery runs the same code as a write. In return, each delta repeats
+/// its key, and is decoded whenever it is applied. A new form requires a <c>Capability</c>.
+/// </para>
 /// </remarks>
 public sealed class Delta : LoggedDelta
 {

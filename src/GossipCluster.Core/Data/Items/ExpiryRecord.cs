@@ -7,10 +7,10 @@ internal enum ExpiryMarks : byte
 {
     None = 0,
 
-    /// <summary>The key was first given more time (docs/design.md#0036).</summary>
+    /// <summary>The key was first given more time (see <c>ExpiryStaging</c>).</summary>
     WasLonger = 1,
 
-    /// <summary>A limit was deleted (docs/design.md#0037). Such a record has no other mark.</summary>
+    /// <summary>A limit was deleted. Such a record has no other mark.</summary>
     Deleted = KeyNotes.Deleted,
 
     /// <summary>A small write with a condition has stored the value. Its client may rely on the key, so eviction spares it.</summary>

@@ -6,7 +6,24 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>A fold is one item in place of many that cannot change any more: a <see cref="Subtotal"/>, or a merged share.</summary>
 /// <remarks>
 /// It contains only items that all members had long before, and has a clock with their dots. So a reset that does not know the fold has
-/// seen all that is in it, and the reset's clock shows that (docs/design.md#0052).
+/// seen all that is in it, and the reset's clock shows that.
+/// <para>
+/// A dot may be folded when it is <i>agreed</i>: every member has reported it in a round of settling, and the writes of that time have
+/// since settled. So nothing is folded while a member is unreachable. Suppose that A folds the increments 1 to 100 while B resets the
+/// counter. B has all 100, and leaves a note with its clock. That note hides each fold whose clock is a subset of it. If the note had the
+/// removed amount instead, two concurrent resets would subtract that amount twice.
+/// </para>
+/// <para>
+/// A fold cannot be divided. So a remove is refused if its context is from before the dots were agreed, and may include only a part of a
+/// fold. A fallback lacks the data to check this. It refuses a context with increments that have ids, if the read was more than half a
+/// <c>retry_window</c> ago.
+/// </para>
+/// <para>
+/// A lost or older disk can still produce such a context. Suppose that increments 1 and 2 are folded, and a node returns with only the
+/// first. A client reads there, and resets the counter on a fallback while no primary is reachable. That note does not hide the fold, so
+/// increment 1 stays. To exclude this, a fallback would have to refuse every reset, so a side of a network partition without a primary
+/// could not delete a counter.
+/// </para>
 /// </remarks>
 internal static class Fold
 {

@@ -56,7 +56,7 @@ public readonly struct Key : IEquatable<Key>
     /// <remarks>It is stored beside the bytes, so that a table finds a key without reading them.</remarks>
     public ulong Hash { get; }
 
-    /// <summary>True for a key of an atomic bucket. Only decisions change it (docs/design.md#0063).</summary>
+    /// <summary>True for a key of an atomic bucket. Only decisions change it (docs/design.md#transactions).</summary>
     public bool IsAtomic => AfterBucket is [AtomicMark, ..];
 
     /// <summary>The hash that decides the partition. All keys of an atomic bucket have the same.</summary>

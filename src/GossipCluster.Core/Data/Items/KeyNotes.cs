@@ -7,9 +7,9 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>Says which items of a key do not count: those that the notes about removes name, and those that have expired.</summary>
 /// <remarks>
 /// <code>
-/// payload of 05 := below(1) ids       the effects of these writes at the place, or also below it; ids in order (docs/design.md#0034)
+/// payload of 05 := below(1) ids       the effects of these writes at the place, or also below it; ids in order
 ///                | see ResetNote
-/// payload of 06 := below(1) clock     the items with these dots (docs/design.md#0035)
+/// payload of 06 := below(1) clock     the items with these dots
 /// payload of 07 := [marks(1)]         see ExpiryMarks
 /// </code>
 /// </remarks>

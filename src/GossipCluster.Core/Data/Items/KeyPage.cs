@@ -1,6 +1,11 @@
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Small keys with their items, packed into one immutable array (docs/design.md#0061). A <i>place</i> numbers them.</summary>
+/// <summary>Small keys with their items, packed into one immutable array. A <i>place</i> numbers them.</summary>
+/// <remarks>
+/// Objects take several times the bytes of a small key, and similar keys repeat most of their bytes. So a page stores only the bytes in
+/// which each key differs from a typical one, its <i>model</i>. The cost is that reads decode packed keys, and that writes to many keys
+/// copy pages.
+/// </remarks>
 /// <param name="index">For each place, a <see cref="TagOf">tag</see> in the high 16 bits and an offset in the low ones. Sorted.</param>
 /// <param name="entries">For each place, the number of a model in one byte, and the difference from it.</param>
 /// <param name="models">The models. A page shares them with the pages that replace it.</param>

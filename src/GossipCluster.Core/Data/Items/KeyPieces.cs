@@ -2,8 +2,12 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Divides large keys into pieces, so that no message and no buffer has to hold a whole key (docs/design.md#0064).</summary>
-/// <remarks>A piece is a range of paths. It never ends inside an element, a register or a counter, so it can be empty.</remarks>
+/// <summary>Divides large keys into pieces, so that no message and no buffer has to hold a whole key.</summary>
+/// <remarks>
+/// A piece is a range of paths. It never ends inside an element, a register or a counter, so it can be empty. A message has a maximum size,
+/// and each copy of it takes memory. The pieces of a full transfer or a snapshot take effect together, because joining them one by one
+/// would show halves of writes. So during a transfer, the receiver holds its old copy and the new one.
+/// </remarks>
 /// <param name="KeyBytesMax">A larger key is divided.</param>
 /// <param name="PieceBytes">The approximate size of a piece.</param>
 internal sealed record KeyPieces(long KeyBytesMax, long PieceBytes)

@@ -3,7 +3,9 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>A time in which a key exists, in milliseconds since 1970 UTC. It takes 12 bytes of a payload (docs/design.md#0036).</summary>
+/// <summary>
+/// A time in which a key exists, in milliseconds since 1970 UTC. It takes 12 bytes of a payload (docs/design.md#time-and-expiry).
+/// </summary>
 /// <param name="From">For a key: when it began to exist. For another item: when it was written, but not before the key began to exist.</param>
 /// <param name="Until">When it expires; <see cref="Never"/> if it does not.</param>
 public readonly record struct Lifespan(long From, long Until)

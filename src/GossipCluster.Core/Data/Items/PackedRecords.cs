@@ -4,12 +4,16 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>The records of a large proposal, with the shorter form in which they are sent and stored (docs/design.md#0066).</summary>
+/// <summary>The records of a large proposal, with the shorter form in which they are sent and stored.</summary>
 /// <remarks>
 /// That form is a list of records, in which a <i>block</i> stands for many small ones:
 /// <code>
 /// block := FF varint(length) varint(length of its records) its records, compressed with Brotli
 /// </code>
+/// <para>
+/// A proposal that the acceptors cannot receive would block its bucket, because each later term must finish it. So a delta that supersedes
+/// many items also lists their dots without their paths. To apply such a delta, a replica must search the whole key.
+/// </para>
 /// </remarks>
 public sealed class PackedRecords(List<Record> records, List<Record> packed) : IReadOnlyList<Record>
 {

@@ -3,7 +3,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>What a reset of a counter or score has seen. Its path is 05 and the path of the shares (docs/design.md#0051).</summary>
+/// <summary>What a reset of a counter or score has seen. Its path is 05 and the path of the shares (see <c>ShareRules</c>).</summary>
 /// <remarks>
 /// <code>
 /// payload := 02 chain tally       so much of this chain was reset

@@ -43,7 +43,7 @@ public readonly record struct Tally(long Position, long High = 0, long Low = 0)
     }
 }
 
-/// <summary>One writer's part of a counter or score: what its chain has added, minus what was reset (docs/design.md#0051).</summary>
+/// <summary>One writer's part of a counter or score: what its chain has added, minus what was reset (see <c>ShareRules</c>).</summary>
 /// <remarks>
 /// <code>
 /// payload := 03 chain total base [count chains clock]     the last part only if the share has taken in other chains, see Fold

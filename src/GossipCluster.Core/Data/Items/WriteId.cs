@@ -4,9 +4,15 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Identifies a client's write. However often it is sent, and to whichever nodes, it takes effect once (docs/design.md#0034).</summary>
+/// <summary>
+/// Identifies a client's write. However often it is sent, and to whichever nodes, it takes effect once (docs/design.md#retries).
+/// </summary>
 /// <remarks>
 /// Items that such a write adds contain the id in 12 bytes: the time and the number, both 48 bits and big-endian. So ids are in the order in which they were made.
+/// <para>
+/// If the client gives no id, the receiving node makes one whenever it may have to try several coordinators. So even a node outside the
+/// ring needs the correct time of day.
+/// </para>
 /// </remarks>
 /// <param name="MadeAt">When the client made the id, in milliseconds since 1970 UTC. Nodes refuse writes with old ids.</param>
 /// <param name="Number">48 random bits.</param>
@@ -33,7 +39,8 @@ public readonly record struct WriteId(long MadeAt, ulong Number)
     internal static WriteId OfNode(long madeAt, ulong random) => new(madeAt, (random & NumberMask) | NodeBit);
 
     /// <summary>
-    /// True if a node made the id. Such a write is refused by other means, whatever the clocks show: a coordinator starts it in time or not at all (docs/design.md#0023).
+    /// True if a node made the id. Such a write is refused by other means, whatever the clocks show: a coordinator starts it in time or not
+    /// at all (see <c>CoordinatorChoice</c>).
     /// </summary>
     internal bool IsOfNode => (Number & NodeBit) != 0;
 

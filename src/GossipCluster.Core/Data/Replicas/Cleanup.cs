@@ -5,7 +5,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
-/// <summary>Deletes keys that have expired or are evicted (docs/design.md#0036), and notes about settled writes (0034).</summary>
+/// <summary>Deletes keys that have expired or are evicted, and notes about settled writes.</summary>
 /// <remarks>
 /// <code>
 ///   written -> Expiring --its end has come--> Ended --no member can renew it--> deleted

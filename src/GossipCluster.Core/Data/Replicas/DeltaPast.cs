@@ -5,6 +5,21 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Finds the earlier deltas of a key that must travel with a write: rule 8 (causal order).</summary>
+/// <remarks>
+/// A write that changes nothing still sends its past, and waits for its quorum. Suppose that a remove has reached only the coordinator's
+/// disk, and the client repeats it. If the retry succeeded at once, the loss of that disk would bring the element back. If the log has
+/// already dropped a write's own delta, all logged deltas of the key count as its past.
+/// <para>
+/// The past omits <i>stable</i> deltas, which all primaries have, because one lost disk cannot lose them. A fallback or a new primary may
+/// also lack other changes that the log no longer has, if a second node has written or reported them. Otherwise no fallback could
+/// acknowledge the writes of a coordinator that got its data by a full transfer, and so has no deltas for it.
+/// </para>
+/// <para>
+/// This has a cost, because the only member of a ring counts all its data as stable. Suppose that A has stored an increment alone, and B
+/// joins. The client repeats the increment, and B acknowledges the retry without its past. If A now loses its disk, the increment is gone.
+/// To exclude this, all writes would have to be refused until B has had its full transfer.
+/// </para>
+/// </remarks>
 internal sealed class DeltaPast(DurableState durable, DeltaJoiner joiner, Compactions compactions)
 {
     // Earlier deltas are sent with every write until the receiver is known to have them. They are joined only if the result is at most

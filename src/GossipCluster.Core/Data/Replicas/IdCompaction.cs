@@ -15,6 +15,15 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <code>
 /// version(1) id varint(event) varint count, each: old id, varint(first old counter), varint(dots), varint(first new counter)
 /// </code>
+/// <para>
+/// A replica that simply forgot an id could not tell its removed items from items that it has never seen. If the items were written again
+/// as new ones, a remove with an older context would no longer match them.
+/// </para>
+/// <para>
+/// A compacted id leaves about 40 bytes in each partition, and about 25 bytes in a write that supersedes or covers a renamed item. Dots
+/// that were lost with a disk stay as gaps in the clock. A primary that lacks a compaction cannot compare its clock with those of its
+/// peers. If it was rebuilt just before, the writes that it coordinates can miss their quorum until its next sync.
+/// </para>
 /// </remarks>
 /// <param name="By">The current id of the node that compacts.</param>
 /// <param name="Event">The counter of the event dot, which follows the new names.</param>

@@ -6,7 +6,10 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>The state of a large key for a peer that has most of it. Of the items that the peer has seen, it has only the dots.</summary>
-/// <remarks>It is version 2 of <see cref="KeyStates"/>, with one key (docs/design.md#0064).</remarks>
+/// <remarks>
+/// It is version 2 of <see cref="KeyStates"/>, with one key. To sync a large key, both nodes read all of it. If the items that the peer
+/// lacks exceed a message or a sixteenth of the heap, the peer needs a full transfer.
+/// </remarks>
 /// <param name="Key">The key.</param>
 /// <param name="Tree">Its live items.</param>
 /// <param name="Dots">Every dot of the key that the peer lacks, live or not.</param>

@@ -31,7 +31,9 @@ public sealed class KeyReader
     /// <summary>The digest of the joined state. A replica whose <see cref="KeySnapshot.Digest"/> differs from it lacks something.</summary>
     public UInt128 Digest => _scan?.Digest ?? StateHash.Of(_key, _tree, _table);
 
-    /// <summary>True if only changes that none of the replicas has can show whether a part of the value was removed (docs/design.md#0035).</summary>
+    /// <summary>
+    /// True if only changes that none of the replicas has can show whether a part of the value was removed (docs/design.md#retries).
+    /// </summary>
     internal bool IsInDoubt => KeyNotes.Of(_tree, _table, Now)?.MayHideMore(Clock) == true;
 
     /// <summary>Why the last state was refused; null if it was joined.</summary>

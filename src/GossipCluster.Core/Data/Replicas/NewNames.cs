@@ -5,6 +5,10 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Works out what id compactions would change in a replica, without changing it.</summary>
+/// <remarks>
+/// Two incarnations of a node that do not know of each other can rename the same dot. The smaller new name then wins, and the item stays
+/// only if it was removed under neither name.
+/// </remarks>
 /// <param name="current">The replica's names of dots.</param>
 /// <param name="clock">The replica's clock.</param>
 internal sealed class NewNames(ReplicaTable current, DotSet clock)

@@ -19,7 +19,7 @@ internal sealed record NamedItems(Key Key, IReadOnlyList<(ReadOnlyMemory<byte> P
         Fields(Key.Form, ListOf(Item), (key, items) => new NamedItems(key, items), named => (named.Key, named.Items));
 }
 
-/// <summary>Lets a replica drop what clients have removed, without taking the changes that it lacks (docs/design.md#0062).</summary>
+/// <summary>Lets a replica drop what clients have removed, without taking the changes that it lacks (see <c>MissedRemoves</c>).</summary>
 /// <remarks>
 /// The replica lists its items, a peer finds those that are removed, and the replica supersedes them in deltas of its own. These dots are
 /// dead already, so the deltas change nothing on a replica that has caught up.

@@ -9,6 +9,11 @@ namespace GossipCluster.Core.Data.Replicas;
 /// The keys of a replica after a record that may change all of them: an id compaction, or the end of a full transfer. Built in slices beside the current
 /// keys, which the replica continues to read, and put in their place in one step.
 /// </summary>
+/// <remarks>
+/// A rewrite needs a second table of keys, and restarts audits. An empty replica adopts the table of a snapshot or transfer as it is,
+/// because a join would unpack and pack every key a second time. Storing the pages themselves would be quicker still, but would make their
+/// layout in memory a format that every later release must read.
+/// </remarks>
 public sealed class Rewrite
 {
     // Limits the list of edits, also for a slicer that never pauses.
@@ -92,7 +97,7 @@ public sealed class Rewrite
         for (var offset = 0; offset < flat.Length;) yield return Key.OfFlat(ItemView.ReadPrefixed(flat, ref offset).Span);
     }
 
-    /// <summary>Uses the table of the transfer as it is, if all its items are new: docs/design.md#0074.</summary>
+    /// <summary>Uses the table of the transfer as it is, if all its items are new.</summary>
     private async Sliced<bool> TryAdopt(KeyTable sent, Slicer slicer)
     {
         var hashes = new MerkleTree();

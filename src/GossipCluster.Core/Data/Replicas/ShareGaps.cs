@@ -2,7 +2,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Replicas;
 
-/// <summary>Finds changes that are safe to join only after the earlier changes of their key (docs/design.md#0032).</summary>
+/// <summary>Finds changes that are safe to join only after the earlier changes of their key (see <see cref="PastLimit"/>).</summary>
 /// <remarks>
 /// A share includes the previous share of its node, and supersedes only that one. Shares of older versions have no chain, so a replica
 /// that has the first and the third counts the first one twice. A fold names its parts by dots that a replica far behind may not know.

@@ -11,7 +11,9 @@ namespace GossipCluster.Core.Data.Transactions;
 public readonly record struct DraftRoom(bool ForKey, bool ForIndex);
 
 /// <summary>An atomic bucket while one request runs on it. Each step is an ordinary operation on the draft of one key.</summary>
-/// <remarks>The deltas of all steps go into one proposal, so they are chosen together or not at all (docs/design.md#0063).</remarks>
+/// <remarks>
+/// The deltas of all steps go into one proposal, so they are chosen together or not at all (docs/design.md#transactions).
+/// </remarks>
 public sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context, long freeBytes, Slicer slicer)
 {
     /// <summary>The most bytes that one request may read and write.</summary>

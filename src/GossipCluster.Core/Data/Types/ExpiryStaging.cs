@@ -3,7 +3,12 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Decides when the items of a write and their key expire, and records it (docs/design.md#0036).</summary>
+/// <summary>Decides when the items of a write and their key expire, and records it (docs/design.md#time-and-expiry).</summary>
+/// <remarks>
+/// Each item also stores the expiry that its key had at the time, which applies if a concurrent delete removes the expiry record. The first
+/// write after an expiry creates a new record, of about 40 bytes. It leaves the hidden items in place, because another node may have
+/// renewed the old record in time. If a write moves an expiry earlier, that record is not deleted while a member is unreachable.
+/// </remarks>
 internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStaging ids, DeltaBuilder delta, DotSet.Builder stagedClock)
 {
     // Up to this size, a cover lists the items of its key. A larger key is not read for that: its cover names the whole clock.
@@ -103,7 +108,7 @@ internal sealed class ExpiryStaging(KeyCursor cursor, ItemWriter writer, IdStagi
         return true;
     }
 
-    /// <summary>The items of this write, and all others that have not expired (docs/design.md#0045).</summary>
+    /// <summary>The items of this write, and all others that have not expired (see <see cref="Covers"/>).</summary>
     private DotSet DotsToCover()
     {
         var (clock, covers) = (stagedClock.ToSet(), cursor.Notes?.Covers);

@@ -3,7 +3,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>For a data type whose live items can keep removed data. A purge rewrites such keys (docs/design.md#0083).</summary>
+/// <summary>For a data type whose live items can keep removed data. A purge rewrites such keys (see <c>PurgeStep</c>).</summary>
 public interface IRewriter
 {
     /// <summary>Sets a key to the value that it shows.</summary>

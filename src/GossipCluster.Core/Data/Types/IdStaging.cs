@@ -4,10 +4,18 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Finds and writes the ids by which a repeated write takes effect once (docs/design.md#0034).</summary>
+/// <summary>Finds and writes the ids by which a repeated write takes effect once (docs/design.md#retries).</summary>
 /// <remarks>
 /// A write with an id may be applied on several nodes that do not know of each other. So what it adds contains the id, and it supersedes
 /// nothing that may still be added elsewhere. <see cref="SettledItems"/> says which ids no node accepts any more.
+/// <para>
+/// Items with the same id count once for each element, field or counter. So an increment with an id is an item of its own, and is not added
+/// to the node's share. A retry never replaces a register's value that was assigned after the time in the retry's id.
+/// </para>
+/// <para>
+/// An add with an id does not supersede other adds of its element until they are settled, or until the element has 16 of them. Otherwise a
+/// late retry could replace another client's add, and the note that hides the retry would make the element disappear.
+/// </para>
 /// </remarks>
 public sealed class IdStaging(KeyCursor cursor, ItemWriter writer, SettledItems settled)
 {

@@ -139,7 +139,7 @@ public sealed class KeyCursor(ReplicaTable table)
 
     internal bool HasExpired(in ItemView item) => Notes?.HasExpired(item) == true;
 
-    /// <summary>True if an expired item stays, because the key may have been renewed elsewhere (docs/design.md#0036).</summary>
+    /// <summary>True if an expired item stays, because the key may have been renewed elsewhere (docs/design.md#time-and-expiry).</summary>
     internal bool IsKept(in ItemView item) => Tree.ByteCount <= ExpiredBytesMax && HasExpired(item);
 
     /// <summary>True if the item is part of the counter share of this replica, which only this replica replaces.</summary>

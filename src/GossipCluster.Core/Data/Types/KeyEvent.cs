@@ -15,8 +15,13 @@ public readonly record struct KeyEvent(Key Key, string Name, long Moment = 0)
     public const string Evicted = "evicted";
 }
 
-/// <summary>Takes the events of a node's shards, if it is among the features of their replicas (docs/design.md#0103).</summary>
-/// <remarks>All shards call it. It must neither block nor call them back.</remarks>
+/// <summary>Takes the events of a node's shards, if it is among the features of their replicas.</summary>
+/// <remarks>
+/// All shards call it. It must neither block nor call them back. Commands name their events while they run, because the change feed joins
+/// writes and does not know their commands. Events inside replies would miss the moves that waited. A coordinator reports the events when
+/// it answers a write that it has stored, even without a quorum, and a proposer when its proposal is chosen.
+/// <para>Events are not stored, so they are lost with their node. Each one goes to all nodes, whether or not they have subscribers.</para>
+/// </remarks>
 public interface IKeyEventSink
 {
     /// <summary>True if operations shall describe their writes to this key.</summary>

@@ -10,7 +10,7 @@ public abstract partial record Operation
     /// <summary>Adds stock to a limit, or takes stock from it. A node takes only what it has rights for, so the limit never goes below zero.</summary>
     /// <param name="By">Positive to add, negative to take, 0 to only create the limit.</param>
     /// <param name="Initial">The stock with which the limit begins. Many clients may send it: only the greatest number counts, and only once.</param>
-    /// <remarks>A bounded counter with escrow, after Balegas et al., SRDS 2015. See docs/design.md#0037.</remarks>
+    /// <remarks>A bounded counter with escrow, after Balegas et al., SRDS 2015. See <c>Escrow</c>.</remarks>
     public sealed record ChangeLimit(long By, long Initial = 0) : Operation(DataType.Limit)
     {
         /// <summary>The most stock that can be added to a limit over its whole life.</summary>

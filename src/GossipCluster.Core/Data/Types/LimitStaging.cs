@@ -5,7 +5,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Builds the deltas of a limit. <see cref="LimitLedger"/> describes its items, and docs/design.md#0037 the rules.</summary>
+/// <summary>Builds the deltas of a limit. <see cref="LimitLedger"/> describes its items, and <c>Escrow</c> the rules.</summary>
 internal readonly struct LimitStaging(OperationStager stager)
 {
     private const int ReceiptsPerCheckpoint = 64;

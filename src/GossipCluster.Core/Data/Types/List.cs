@@ -9,7 +9,8 @@ public abstract partial record Operation
 {
     /// <summary>Removes elements from a list, then adds others at its ends.</summary>
     /// <remarks>
-    /// Each element has a position that never changes (docs/design.md#0042). The elements of one write stay together.
+    /// Each element has a position that never changes. The elements of one write stay together. Lists grow only at their ends. An
+    /// append with an id takes its position from the time in that id, so it can land before elements that are already in the list.
     /// <code>
     /// position := order(8) writer(8) index(4)     the order is the time of an append, or minus the time of a prepend
     /// payload  := [00 id] 01 value

@@ -3,7 +3,10 @@ using GossipCluster.Core.Data.Items;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>What a reader of whole values gets for a key that is too large for one message: a map with a single flag.</summary>
-/// <remarks>It has the dot of one of the key's items. It is no state of a replica, and must not be stored.</remarks>
+/// <remarks>
+/// It has the dot of one of the key's items. It is no state of a replica, and must not be stored. Only Redis keys may become too large for
+/// a message, because only their commands read parts of a key. An audit cannot repair such a key.
+/// </remarks>
 public static class Placeholder
 {
     /// <summary>The name of the flag.</summary>

@@ -7,7 +7,11 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>The removes of one write. They supersede what the client has observed at the place of the cursor.</summary>
 /// <remarks>
 /// <c>observed</c> is the clock in the client's context, or null to remove what this replica has. <c>unseen</c> is the part of it that this
-/// replica lacks. If that arrives later, it stays removed (docs/design.md#0035).
+/// replica lacks. If that arrives later, it stays removed (docs/design.md#retries).
+/// <para>
+/// The remove leaves a note with the unseen dots, which takes up to a few hundred bytes. A primary later asks every member for its clock.
+/// Once it has all these changes, nothing more can arrive that the note must hide, so it deletes the note.
+/// </para>
 /// </remarks>
 public sealed class RemoveStaging
 {

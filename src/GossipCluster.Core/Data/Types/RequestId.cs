@@ -1,6 +1,6 @@
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Names a request that its node may send again, so that it takes effect once (docs/design.md#0063).</summary>
+/// <summary>Names a request that its node may send again, so that it takes effect once (docs/design.md#transactions).</summary>
 /// <param name="Session">A name that only one running request has. Later requests use it again.</param>
 /// <param name="Number">Greater than that of the session's earlier requests.</param>
 /// <param name="IsRepeat">True if an earlier attempt may have taken effect, or still may.</param>

@@ -4,7 +4,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Leaves the notes by which a remove takes exactly the increments that it has seen (docs/design.md#0051).</summary>
+/// <summary>Leaves the notes by which a remove takes exactly the increments that it has seen (see <see cref="ShareRules"/>).</summary>
 /// <remarks>
 /// Superseding a share is not enough: its writer may have replaced it meanwhile, and the new share includes the old total.
 /// For one write. Pass each visible item of a remove to <see cref="Take"/> in the order of the paths, and then call <see cref="End"/>.

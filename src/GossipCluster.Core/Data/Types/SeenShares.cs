@@ -3,12 +3,15 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>How much of each chain a client has read. It is part of the client's context (docs/design.md#0051).</summary>
+/// <summary>How much of each chain a client has read. It is part of the client's context (see <see cref="ShareRules"/>).</summary>
 /// <remarks>
 /// A clock says that the client saw a share, but not what its total was. That total is gone as soon as the share is replaced.
 /// <code>
 /// bytes := (place count (chain tally)*)* [00 time]      a place is the path of the shares, without the type of the key
 /// </code>
+/// <para>
+/// If a chain has changed and the context does not list it, a remove gets <c>context-outdated</c>, unless its id shows that it is a retry.
+/// </para>
 /// </remarks>
 public sealed class SeenShares
 {

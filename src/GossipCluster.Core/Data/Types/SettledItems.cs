@@ -7,8 +7,8 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Types;
 
 /// <summary>
-/// Deletes what a replica keeps only until all members agree: notes about writes that could be repeated and about removes (docs/design.md#0034, 0035), and expired items
-/// (docs/design.md#0036).
+/// Deletes what a replica keeps only until all members agree: notes about writes that could be repeated and about removes
+/// (docs/design.md#retries), and expired items (docs/design.md#time-and-expiry).
 /// </summary>
 public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 {
@@ -42,7 +42,7 @@ public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 
     /// <summary>
     /// Dots that every member with data had when the writes up to <see cref="UpTo"/> were made. This replica has all that the members did
-    /// before they had these dots, also what they had only proposed then (docs/design.md#0052).
+    /// before they had these dots, also what they had only proposed then (see <see cref="Fold"/>).
     /// </summary>
     internal DotSet Agreed { get; set; } = DotSet.Empty;
 

@@ -2,7 +2,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Replaces this replica's share of the counter or score at the cursor (docs/design.md#0051).</summary>
+/// <summary>Replaces this replica's share of the counter or score at the cursor (see <see cref="ShareRules"/>).</summary>
 internal sealed class ShareStaging(KeyCursor cursor, ItemWriter writer, SettledItems settled, ReplicaTable table, ShareRules rules)
 {
     // A merged share hides so many chains. Only a disk from before that many restarts can have a share of an older one.
@@ -82,7 +82,9 @@ internal sealed class ShareStaging(KeyCursor cursor, ItemWriter writer, SettledI
     /// <summary>A share in the own slot with another generation: its id was compacted, so its chain has ended.</summary>
     private bool IsRetired(in Share share) => share.Chain.Generation != cursor.SelfId.Generation;
 
-    /// <summary>Replaces the shares of retired ids with one, so that restarts do not make a counter grow (docs/design.md#0052).</summary>
+    /// <summary>
+    /// Replaces the shares of retired ids with one, so that restarts do not make a counter grow (see <see cref="Fold"/>).
+    /// </summary>
     private void Merge(Adder adder)
     {
         var items = new List<ItemView>();

@@ -18,7 +18,7 @@ public abstract partial record Operation
 {
     /// <summary>Sets the scores of members and removes other members. A member in both lists is added. If it is added twice, the last score counts.</summary>
     /// <remarks>
-    /// A member is a register and a counter in one (docs/design.md#0042).
+    /// A member is a register and a counter in one.
     /// <code>
     /// payload := [00 id] 01 score(8) timestamp(8)
     ///          | 02 share(8)                        the share of an older version; two items if it has many digits

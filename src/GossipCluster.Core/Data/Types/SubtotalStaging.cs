@@ -4,7 +4,7 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>Folds the oldest increments with ids of a counter into its <see cref="Subtotal"/> (docs/design.md#0052).</summary>
+/// <summary>Folds the oldest increments with ids of a counter into its <see cref="Subtotal"/> (see <see cref="Fold"/>).</summary>
 /// <remarks>Any replica may do it. Each folds all increments up to some id, so the newer of two subtotals includes the other.</remarks>
 internal sealed class SubtotalStaging(KeyCursor cursor, ItemWriter writer, SettledItems settled, ReplicaTable table)
 {

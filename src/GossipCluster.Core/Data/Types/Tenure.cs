@@ -2,7 +2,7 @@ using GossipCluster.Core.Causality;
 
 namespace GossipCluster.Core.Data.Types;
 
-/// <summary>The terms on which a primary uses rights to limits (docs/design.md#0037).</summary>
+/// <summary>The terms on which a primary uses rights to limits (see <c>Escrow</c>).</summary>
 /// <param name="Ring">The version of its ring. Only rights from this version can be used.</param>
 internal sealed record Tenure(long Ring)
 {

@@ -7,6 +7,10 @@ namespace GossipCluster.Core.Data.Types;
 /// <summary>A hash of a value, which conditional writes compare. HTTP shows it as the ETag.</summary>
 /// <remarks>
 /// It uses no dots, so it is the same on all replicas and after a compaction of ids. Nodes of all versions must compute the same tag.
+/// <para>
+/// A version number would slow every plain write, and a deleted key has no place for one. The cost is that a check reads the whole value,
+/// and misses a change that was undone. A retry finds the id of its write in the key, and succeeds without checking its condition again.
+/// </para>
 /// </remarks>
 public static class ValueTag
 {

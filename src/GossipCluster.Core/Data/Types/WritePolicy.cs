@@ -12,7 +12,7 @@ public sealed record WritePolicy
     /// <summary>True if a remove with a context can run on a replica that lacks a part of the key.</summary>
     public bool RemovesByContext { get; init; } = true;
 
-    /// <summary>True if peers may get a write before it is durable on its coordinator (docs/design.md#0046).</summary>
+    /// <summary>True if peers may get a write before it is durable on its coordinator (see <c>EarlyCopies</c>).</summary>
     internal bool AllowsEarlyCopies { get; init; } = true;
 
     /// <summary>True if a key can have an <see cref="IdRun"/>.</summary>

@@ -13,6 +13,10 @@ namespace GossipCluster.Core.Shards.Audit;
 /// <remarks>
 /// An audit compares this replica with all peers at the same clock. So it sees all states of a differing key at once, which is necessary
 /// to find a majority. Any replica of a partition may start an audit. One that was just audited need not start its own for a while.
+/// <para>
+/// An audit that skipped recently changed keys would never check the busy ones. Rateless set reconciliation would send less than hash
+/// trees, but needs much code for a rare case. An audit gives up if 100,000 keys change while it runs, and repairs at most 10,000 keys.
+/// </para>
 /// </remarks>
 /// <param name="protocol">The protocol of the replica to audit.</param>
 /// <param name="random">Returns session numbers.</param>

@@ -13,7 +13,15 @@ namespace GossipCluster.Core.Shards.Consensus;
 internal sealed record DraftedBatch(List<ClientCommand> Commands, Proposal Proposal);
 
 /// <summary>Runs the commands of a <see cref="Proposer"/> on drafts, which no reader sees before they are chosen.</summary>
-/// <remarks>Its changes are named with <paramref name="id"/>, which is also the proposer's name in its terms.</remarks>
+/// <remarks>
+/// Its changes are named with <paramref name="id"/>, which is also the proposer's name in its terms. So each proposer adds a replica id to
+/// the clocks. With the node's usual id, a draft and a plain increment could both replace the same share of a counter. The id is not
+/// compacted until a later term has opened, because its last proposal may still be chosen until then.
+/// <para>
+/// The draft of an expired key first deletes that key, so that a later proposer whose time is behind does not find it again. An uncommitted
+/// proposal delays settling, which could otherwise delete an expired key that the proposal renews.
+/// </para>
+/// </remarks>
 internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, ReplicaId id)
 {
     private const int BatchBytesMax = 1 << 20;

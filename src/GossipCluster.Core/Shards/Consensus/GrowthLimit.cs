@@ -6,8 +6,13 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Consensus;
 
-/// <summary>Judges the commands of one batch by what they did to the drafts, while voters are full (docs/design.md#0062).</summary>
-/// <remarks>A script may release a lock, drain a queue or fill it. Only its effect shows which.</remarks>
+/// <summary>
+/// Judges the commands of one batch by what they did to the drafts, while voters are full (docs/design.md#inside-a-node).
+/// </summary>
+/// <remarks>
+/// A script may release a lock, drain a queue or fill it. Only its effect shows which. A proposal that the voters would refuse must not be
+/// made. It would stay in the proposer's slot, and block later ones.
+/// </remarks>
 internal sealed class GrowthLimit(Drafts drafts, Replica replica, bool hasReserve, RefusalReason refusal)
 {
     // A value of the same size can have a longer dot.

@@ -9,6 +9,18 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Consensus;
 
 /// <summary>Connects a <see cref="Proposer"/> to its replica: decides when it leads or gives up, and carries out effects.</summary>
+/// <remarks>
+/// A primary gives up the role of the proposer if a write to its disk takes 0.75 s. If two acceptors reach the third but not each other,
+/// both propose and keep ending each other's terms, which is slow.
+/// <para>
+/// The client waits for the commit, although its change is chosen one round earlier. Suppose that it got its answer then, the power failed,
+/// and only one acceptor returned. That node could not tell whether its slot was chosen. So a plain read would have to wait for a majority,
+/// or miss an acknowledged change that is on this very disk.
+/// </para>
+/// <para>
+/// The next batch is not drafted while one commits. It would have to read changes that are not durable yet, and which the indexes lack.
+/// </para>
+/// </remarks>
 internal sealed class LocalProposer(ConsensusParts parts, HostedReplica hosted, string type, Electorate acceptors) : ITurnEnd
 {
     private const int PauseMillisecondsMax = 50;

@@ -1,7 +1,19 @@
 namespace GossipCluster.Core.Shards.Coordination;
 
 /// <summary>Chooses who coordinates a write: this node if it is a primary, otherwise the first reachable primary, otherwise a fallback.</summary>
-/// <remarks>Each input returns what to do next: stage, forward or answer, or null to wait. Sets of nodes are bits, as in <see cref="Candidates"/>.</remarks>
+/// <remarks>
+/// Each input returns what to do next: stage, forward or answer, or null to wait. Sets of nodes are bits, as in <see cref="Candidates"/>.
+/// <para>
+/// A forwarded write has a deadline for its start, and the next node is asked only after that deadline, unless the connection was refused.
+/// Otherwise a coordinator that hung could repeat an add after a client has removed the element. A coordinator that only detected its own
+/// pauses would miss a message that TCP delivers late. The deadline needs no synchronized time, because the links know the greatest
+/// possible age of each message (Cristian, 1989).
+/// </para>
+/// <para>
+/// A coordinator refuses a write that arrives too late, and the next attempt gets twice the time. So if all coordinators are slow, a write
+/// needs several attempts. If a coordinator starts in time and then hangs, the id of the write makes both attempts count once.
+/// </para>
+/// </remarks>
 internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachable, WriteOptions options)
 {
     // Nodes that were asked to coordinate and have not reported the outcome, and all that were ever asked.

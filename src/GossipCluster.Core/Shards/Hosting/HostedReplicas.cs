@@ -6,6 +6,10 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Hosting;
 
 /// <summary>The replicas of a shard: creates them, and passes the ring, the replica id and the results of the disk to them.</summary>
+/// <remarks>
+/// A node that only forwards a request still creates an empty replica object for it, a <i>stand-in</i>, and keeps that until the ring
+/// changes.
+/// </remarks>
 public sealed class HostedReplicas : ShardPart
 {
     private readonly Dictionary<ReplicaAddress, HostedReplica> _all = [];

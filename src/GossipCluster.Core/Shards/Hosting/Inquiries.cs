@@ -7,13 +7,18 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// <summary>The answer of another node that follows from its <see cref="Inventory"/>.</summary>
 internal sealed record ImpliedAnswer(NodeName From, object Message) : ShardEffect;
 
-/// <summary>Turns the questions of all replicas to a member into one request for its inventory (docs/design.md#0059).</summary>
+/// <summary>Turns the questions of all replicas to a member into one request for its inventory.</summary>
 /// <remarks>
 /// <code>
 ///   questions of one tick --> InventoryRequest --> InventoryReply --> partition not listed: the answer of an EmptyReplica
 ///                                                                 `-> listed: the question itself
 /// </code>
 /// An inventory serves only questions that are older than its request. If a message is lost, their owners ask again.
+/// <para>
+/// Any member can hold hints for any partition, so settling and similar work must ask all members. An <i>inventory</i> lists the partitions
+/// of which a member has any data. Without it, each partition would send a message to each member, which would create an empty replica to
+/// answer it. The cost is that a member that does hold hints answers one round trip later.
+/// </para>
 /// </remarks>
 internal sealed class Inquiries(ShardContext shard) : ShardPart
 {

@@ -2,7 +2,7 @@ using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
-/// <summary>How much of its heap a process uses, and what a node then does without (docs/design.md#0062).</summary>
+/// <summary>How much of its heap a process uses, and what a node then does without (docs/design.md#inside-a-node).</summary>
 public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
 {
     /// <summary>A heap without a limit.</summary>

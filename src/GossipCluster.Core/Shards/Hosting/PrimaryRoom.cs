@@ -3,10 +3,13 @@ using GossipCluster.Core.Shards.Coordination;
 
 namespace GossipCluster.Core.Shards.Hosting;
 
-/// <summary>Knows which primaries of a replica are full, and tells them when this node is (docs/design.md#0062).</summary>
+/// <summary>Knows which primaries of a replica are full, and tells them when this node is (docs/design.md#inside-a-node).</summary>
 /// <remarks>
 /// Votes and barriers need a majority with the same changes. So a partition stops growing when a majority is full, and the full
 /// primaries use a reserve for the few changes that they still lack.
+/// <para>
+/// While the other primaries are a majority, a full one does not propose, because it could not fetch the changes that their votes report.
+/// </para>
 /// </remarks>
 internal sealed class PrimaryRoom(ShardContext shard, HostedReplicas replicas) : ShardPart
 {

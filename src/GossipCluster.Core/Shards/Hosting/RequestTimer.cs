@@ -21,8 +21,16 @@ public enum TimeUse : byte
     Vote,
 }
 
-/// <summary>Divides the time of one request in its shard among the <see cref="TimeUse">uses</see> (docs/design.md#0072).</summary>
-/// <remarks>A request is timed if its <see cref="IReply{T}"/> derives from this class. A timer reads no clock of its own.</remarks>
+/// <summary>Divides the time of one request in its shard among the <see cref="TimeUse">uses</see>.</summary>
+/// <remarks>
+/// A request is timed if its <see cref="IReply{T}"/> derives from this class. A timer reads no clock of its own. It uses the time that each
+/// input already has, so Core stays pure, and a quick request pays nothing for a clock. Traces would not do, because they are sampled
+/// before it is known which request is slow.
+/// <para>
+/// The shard's tick shows whether the replica works for this request or for another one. So work that ends between two ticks counts as the
+/// wait that follows it, and a pause of the process can count as <c>run</c>.
+/// </para>
+/// </remarks>
 internal class RequestTimer(InputClock clock)
 {
     private Milliseconds _spent;

@@ -95,7 +95,7 @@ internal class ShardRules
     /// <summary>Read repair fills only primaries that lack something.</summary>
     public virtual bool MayRepair(bool isLackingPrimary) => isLackingPrimary;
 
-    /// <summary>A remove is applied although its node could not get everything that its context covers (docs/design.md#0035).</summary>
+    /// <summary>A remove is applied although its node could not get everything that its context covers (docs/design.md#retries).</summary>
     public virtual bool AcceptsUnseen => true;
 
     /// <summary>

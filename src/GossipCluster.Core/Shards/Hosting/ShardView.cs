@@ -55,7 +55,7 @@ public abstract record ShardView(NodeName Self, Ring Ring)
 
     /// <summary>
     /// True if this node is alone, although there are other seeds. This node may have lost its disk while they were
-    /// silent, so it cannot conclude anything from being the only member (docs/design.md#0013).
+    /// silent, so it cannot conclude anything from being the only member (see <c>EnterDecision</c>).
     /// </summary>
     public bool IsProvisional => HasOtherSeeds && IsAlone;
 

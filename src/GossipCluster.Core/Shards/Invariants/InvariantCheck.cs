@@ -17,6 +17,11 @@ namespace GossipCluster.Core.Shards.Invariants;
 ///     Step, Step, ...           checks the newest writes of the log, then all items
 ///   End
 /// </code>
+/// <para>
+/// Damaged memory, a rolled-back machine or a bug can break a rule, and a real cluster has no record of all writes to compare with, as the
+/// simulation has. A check takes up to 40 bytes for each item. It cannot check rule 8 (causal order), because a replica does not show which
+/// acknowledgements counted.
+/// </para>
 /// </remarks>
 internal sealed class InvariantCheck
 {

@@ -11,12 +11,25 @@ using GossipCluster.Core.Shards.Voters;
 
 namespace GossipCluster.Core.Shards.Limits;
 
-/// <summary>Gets this node the rights to take stock from limits, and answers other nodes that want rights (docs/design.md#0037).</summary>
+/// <summary>Gets this node the rights to take stock from limits, and answers other nodes that want rights.</summary>
 /// <remarks>
 /// <code>
 ///   ask in the own account -> a majority of the primaries stores that -> fetch what they have -> keep what nobody else has asked for
 /// </code>
 /// Any two majorities share a primary. So if two nodes ask for the same stock, at least one of them sees the other's request.
+/// <para>
+/// No node owns new stock. In Balegas et al., SRDS 2015, the node that adds stock owns it. But here a repeated increment can be applied on
+/// two nodes, and inheriting the rights of a lost node would need consensus. Instead, each primary has an <i>account</i> in the key, with
+/// what it has sold and its <i>rights</i> to sell more. Each increment, and each decrement with an id, leaves a receipt of about 45 bytes.
+/// </para>
+/// <para>
+/// Rights belong to one version of the ring. A sale succeeds only when a second node with the same ring has stored it, so a node that does
+/// not know of its own removal cannot sell. <see cref="Tenures"/> says what becomes of the rights of earlier rings.
+/// </para>
+/// <para>
+/// The majority is counted among the partition's voters in all regions. If a network partition separates two regions with equally many
+/// voters, neither has a majority. All voters of the limit's home region together can then grant rights.
+/// </para>
 /// </remarks>
 internal sealed class Escrow(ShardContext shard, HostedReplicas replicas, Tenures tenures, RegionRelay relay) : ShardPart, ITurnEnd
 {

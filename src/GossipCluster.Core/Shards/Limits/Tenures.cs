@@ -10,6 +10,12 @@ using GossipCluster.Core.Shards.Voters;
 namespace GossipCluster.Core.Shards.Limits;
 
 /// <summary>Says on which terms a primary may use rights to limits, and whether it may ask for rights or confirm them.</summary>
+/// <remarks>
+/// A majority knows the requests for rights, but not every sale. So until its <see cref="Census"/> has ended, a primary must assume that
+/// all rights of earlier rings were used. After a start, it assumes the same of its own rights, because its disk may be an old copy, and
+/// sells from a new account. After the census, it merges its two accounts, and the unused rights of earlier rings become free stock. A
+/// census takes two requests to each member.
+/// </remarks>
 internal sealed class Tenures(ShardContext shard, Census census, Voting voting) : ShardPart
 {
     // The suffix of the accounts that each primary opens before its first census.

@@ -29,7 +29,12 @@ public sealed record Sizes(IReadOnlyList<KeySize> Keys, IReadOnlyList<BucketSize
     public IReadOnlyList<CapacityUse> Capacities { get; init; } = [];
 }
 
-/// <summary>Finds big keys, big buckets and near limits in a walk over the names and sizes of keys (docs/design.md#0073).</summary>
+/// <summary>Finds big keys, big buckets and near limits in a walk over the names and sizes of keys.</summary>
+/// <remarks>
+/// Running totals would cost time in every write and at every start, and memory for every bucket. A running list of the biggest keys cannot
+/// be refilled after a delete. A walk has no state that could be wrong after a restart, a transfer or a repair. The cost is that sizes are
+/// older on nodes with more keys.
+/// </remarks>
 internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
 {
     public const int KeysMax = 256;

@@ -1,6 +1,13 @@
 namespace GossipCluster.Core.Shards.Purging;
 
-/// <summary>The steps that take deleted data out of all files (docs/design.md#0083). All nodes end a step before the next.</summary>
+/// <summary>The steps that take deleted data out of all files. All nodes end a step before the next.</summary>
+/// <remarks>
+/// Deleted data can be in notes, expired items, kept replies, the delta log, hints, Paxos slots, old snapshots, the commit log, and the
+/// unused bytes of SQLite's pages. A purge waits for the usual cleanup, because deleting notes or replies early would let a retry take
+/// effect twice. The delta that deletes a note names its key again, so no node may rewrite its files before all have ended their cleanup.
+/// SQLite's <c>secure_delete</c> would not clean the files of earlier releases.
+/// <para>So a purge usually takes a <c>retry_window</c>, needs all members, and writes all data of each node several times.</para>
+/// </remarks>
 public enum PurgeStep
 {
     /// <summary>Each primary gets all earlier deletes, and removes what its keys still have of the deleted data.</summary>

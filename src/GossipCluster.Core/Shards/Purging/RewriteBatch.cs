@@ -9,7 +9,12 @@ using GossipCluster.Core.Shards.Rounds;
 namespace GossipCluster.Core.Shards.Purging;
 
 /// <summary>Rewrites a few keys of one data type while the primaries of all regions hold their writes back.</summary>
-/// <remarks><code>HoldRequest -> HoldReply from each primary -> fetch their writes -> rewrite -> HoldEnd</code></remarks>
+/// <remarks>
+/// <code>HoldRequest -> HoldReply from each primary -> fetch their writes -> rewrite -> HoldEnd</code>
+/// <para>
+/// A rewrite sets the text of an edited array, which gives its changed elements new ids. Without the hold, a concurrent edit would be lost.
+/// </para>
+/// </remarks>
 internal sealed class RewriteBatch(ShardContext shard, HostedReplica hosted, TypeDefinition type, List<Key> keys, KeyRequests requests)
 {
     // The patience is below the timeout of the writes that wait meanwhile.

@@ -7,9 +7,13 @@ namespace GossipCluster.Core.Shards.Regions;
 
 /// <summary>
 /// Where a write leaves its region: sends this node's durable changes to one primary of each other region, which passes them on
-/// (docs/design.md#0047).
+/// (docs/design.md#anti-entropy).
 /// </summary>
-/// <remarks>Nobody answers or waits. <see cref="RegionSync"/> brings what is lost.</remarks>
+/// <remarks>
+/// Nobody answers or waits. <see cref="RegionSync"/> brings what is lost. A request uses the preference list of one region. But trimming
+/// logs, deleting hints, settling ids and granting rights involve the primaries of all regions. Changes cross without their past, in frames
+/// that are compressed with Brotli.
+/// </remarks>
 internal sealed class RegionRelay(ShardContext shard) : ShardPart, ITurnEnd
 {
     private readonly List<(HostedReplica Hosted, List<Delta> Deltas)> _batches = [];

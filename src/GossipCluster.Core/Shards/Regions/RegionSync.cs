@@ -3,7 +3,9 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Regions;
 
-/// <summary>Limits a replica's syncs with other regions, so that a change crosses to each about once (docs/design.md#0047).</summary>
+/// <summary>
+/// Limits a replica's syncs with other regions, so that a change crosses to each about once (docs/design.md#anti-entropy).
+/// </summary>
 /// <remarks>
 /// The <i>gateway</i> is the first reachable primary of a region. It fetches, and the other primaries get the data from it. They only
 /// send their clocks, so that their peers can trim their logs.

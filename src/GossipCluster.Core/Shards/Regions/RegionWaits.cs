@@ -10,8 +10,11 @@ namespace GossipCluster.Core.Shards.Regions;
 /// <summary>The own region has answered for a decision, or its time is over. <paramref name="Clock"/> is what it has seen.</summary>
 internal sealed record RegionAnswered(ulong Request, DotSet Clock) : ShardEffect;
 
-/// <summary>Lets a decision in its home region and the plain commands in this region see each other (docs/design.md#0048).</summary>
-/// <remarks>Before the decision, it collects the clocks of a majority here. After it, it waits until a majority has the result.</remarks>
+/// <summary>Lets a decision in its home region and the plain commands in this region see each other.</summary>
+/// <remarks>
+/// Before the decision, it collects the clocks of a majority here. After it, it waits until a majority has the result. Otherwise an
+/// <c>EXPIRE</c> right after <c>SETNX</c> could find no key, and the lock would never expire.
+/// </remarks>
 internal sealed class RegionWaits(ShardContext shard) : ShardPart
 {
     // The changes were sent before the request or its result, but they may be lost.

@@ -10,7 +10,7 @@ namespace GossipCluster.Core.Shards.Replication;
 /// <remarks>
 /// A batch is sealed at the end of a turn. While it is written, the next one gathers. A record that changes the whole replica needs a batch
 /// of its own. It waits until nothing else is pending, and later inputs are deferred until it is durable.
-/// <para>Long work on the replica runs in slices, and defers later inputs too (docs/design.md#0044).</para>
+/// <para>Long work on the replica runs in slices, and defers later inputs too (docs/design.md#inside-a-node).</para>
 /// </remarks>
 internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHost host, ReplicationOptions options) : ITurnEnd
 {

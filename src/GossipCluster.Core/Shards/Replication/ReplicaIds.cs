@@ -5,9 +5,13 @@ using GossipCluster.Core.Data.Replicas;
 namespace GossipCluster.Core.Shards.Replication;
 
 /// <summary>
-/// Takes a new id at every start (rule 6, replica ids), decides when the retired ones may be compacted, and applies the compactions of other nodes
-/// (docs/design.md#0010).
+/// Takes a new id at every start (rule 6, replica ids), decides when the retired ones may be compacted, and applies the
+/// compactions of other nodes.
 /// </summary>
+/// <remarks>
+/// A replica id is <i>retired</i> when its node has taken a new one. Each restart adds an id to clocks and contexts, until about a minute
+/// after all members have its changes. The node then renames its dots with an <see cref="IdCompaction"/>.
+/// </remarks>
 internal sealed class ReplicaIds(Replica replica, ReplicaRole role, GroupCommit commit, IReplicaHost host, ReplicaRules rules)
 {
     private readonly Dictionary<NodeName, Stamp> _reports = [];

@@ -4,7 +4,18 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Replication;
 
-/// <summary>What a replica is in the ring that its node sees, and how far others may rely on it (docs/design.md#0028).</summary>
+/// <summary>
+/// What a replica is in the ring that its node sees, and how far others may rely on it (docs/design.md#why-there-is-no-leader).
+/// </summary>
+/// <remarks>
+/// A new primary becomes up to date by syncs within its own region, or by a sync with every member. For each primary that is not up to
+/// date, a read also asks a fallback. Asking fallbacks in every read would cost one more node, and could still miss the copy. Cassandra
+/// adds a joining node to the quorum for its whole transfer, while confirming the ring takes one round trip.
+/// <para>
+/// A removed node that does not know the new ring answers a read with <c>r=1</c> alone. Asking others would cost the round trip that
+/// <c>r=1</c> avoids.
+/// </para>
+/// </remarks>
 internal sealed class ReplicaRole(NodeName self, Replica replica, ReplicaRules rules)
 {
     // Peers with which a sync has completed since this replica became a primary: in any ring, in this ring, and those that were up to date.

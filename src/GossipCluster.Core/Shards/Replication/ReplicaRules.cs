@@ -38,7 +38,7 @@ internal class ReplicaRules
     /// <summary>A change of another node has come from another disk. An own change may have reached none: rule 8 (causal order).</summary>
     public virtual bool MayBeOnlyHere(bool isOwn) => isOwn;
 
-    /// <summary>An early copy may never have reached the disk of its writer (docs/design.md#0046).</summary>
+    /// <summary>An early copy may never have reached the disk of its writer (see <c>EarlyCopies</c>).</summary>
     public virtual DotSet MayBeEarlyCopies(DeltaLog log) => log.Unconfirmed.ToSet();
 
     /// <summary>Returns the state of a key with every change to it that a peer lacks: rule 4 (key state).</summary>
@@ -59,7 +59,7 @@ internal class ReplicaRules
     /// <summary>Expired data is deleted only up to the time that the clocks of all members have passed.</summary>
     public virtual long PassedUpTo(long ofAllMembers) => ofAllMembers;
 
-    /// <summary>Null: a cover names the items that its writer has, and no later ones (docs/design.md#0045).</summary>
+    /// <summary>Null: a cover names the items that its writer has, and no later ones (see <see cref="Covers"/>).</summary>
     public virtual Func<DotSet, DotSet>? BreakCover => null;
 
     /// <summary>A write is refused once its time for retries is over.</summary>

@@ -5,7 +5,15 @@ using GossipCluster.Core.Shards.Rounds;
 
 namespace GossipCluster.Core.Shards.Replication;
 
-/// <summary>Finds out which writes with ids are settled: no node accepts them any more, and this replica has everything that they did (docs/design.md#0034).</summary>
+/// <summary>
+/// Finds out which writes with ids are settled: no node accepts them any more, and this replica has everything that they did
+/// (docs/design.md#retries).
+/// </summary>
+/// <remarks>
+/// Each primary regularly asks all members and removed nodes which ids they refuse, and for their clocks. So nothing settles while a member
+/// is unreachable. A primary waits only 10 minutes for a removed node that is unreachable, because notes and ids would otherwise grow
+/// forever.
+/// </remarks>
 internal sealed class Settling(
     Replica replica, ReplicaRole role, GroupCommit commit, IReplicaHost host, ReplicaRules rules, Func<ulong> random)
 {

@@ -52,7 +52,7 @@ internal sealed class ContextPulls(ShardContext shard, PrimaryRoom room) : Admis
 
     /// <summary>
     /// Continues once the replica has the context, or once every reachable member has answered. Dots that are still missing are then noted
-    /// as removed (docs/design.md#0035).
+    /// as removed (docs/design.md#retries).
     /// </summary>
     private bool TryEnd(Pull pull)
     {

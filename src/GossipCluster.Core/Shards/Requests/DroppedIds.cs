@@ -2,7 +2,9 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Writes that a node has coordinated without their ids, because a counter or limit had no room (docs/design.md#0034).</summary>
+/// <summary>
+/// Writes that a node has coordinated without their ids, because a counter or limit had no room (docs/design.md#retries).
+/// </summary>
 /// <param name="Count">How many there were since the start.</param>
 /// <param name="LastKey">The key of the last one.</param>
 /// <param name="Age">The time since the last one.</param>

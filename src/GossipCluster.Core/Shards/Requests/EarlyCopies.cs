@@ -11,8 +11,16 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Sends writes to the other primaries while the own disk writes them (docs/design.md#0046).</summary>
-/// <remarks>A write that cannot travel with its whole past is left to <see cref="OutgoingCopies"/>.</remarks>
+/// <summary>Sends writes to the other primaries while the own disk writes them.</summary>
+/// <remarks>
+/// A write that cannot travel with its whole past is left to <see cref="OutgoingCopies"/>. With early copies, the client waits for one
+/// fsync instead of two. If the own disk refuses the write or needs over a second, the write succeeds once W peers have it. If a peer fails
+/// at the same moment, the write gets 503 but may have been applied.
+/// <para>
+/// After a refusal, the replica takes a new id, because peers may have dots that it lacks. A node that receives a change also cannot assume
+/// that its author has stored it. So if its log drops that change, the change counts as being on two disks only once a peer reports it.
+/// </para>
+/// </remarks>
 internal sealed class EarlyCopies(ShardContext shard, HostedReplicas replicas, RunningRequests running) : ShardPart
 {
     private readonly Dictionary<Key, OfKey> _keys = [];

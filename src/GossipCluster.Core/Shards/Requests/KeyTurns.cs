@@ -8,7 +8,10 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>Keeps writes that <see cref="IEdit.TakesTurns">take turns</see> apart from the decisions on their key.</summary>
 /// <remarks>
 /// Both go to the first reachable primary. There, a plain write cannot see a draft, and a draft cannot see a write that is not durable yet.
-/// Requests of one kind see each other, so any number of them run together (docs/design.md#0086).
+/// Requests of one kind see each other, so any number of them run together (docs/design.md#documents).
+/// <para>
+/// With three primaries, two of three such writes take one more hop. They wait for a silent first primary until it counts as unreachable.
+/// </para>
 /// </remarks>
 internal sealed class KeyTurns(ShardContext shard) : Admission
 {

@@ -4,7 +4,7 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Requests;
 
-/// <summary>Gives patient requests more time while their replica is busy with one long piece of work (docs/design.md#0066).</summary>
+/// <summary>Gives patient requests more time while their replica is busy with one long piece of work.</summary>
 /// <remarks>Other requests keep the timeout that they have asked for: see <see cref="Patience.OutlastsLongWork"/>.</remarks>
 internal sealed class LongWork(RequestParts parts) : ShardPart
 {

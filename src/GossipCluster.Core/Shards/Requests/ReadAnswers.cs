@@ -9,6 +9,11 @@ using static GossipCluster.Core.Shards.Coordination.CoordinationMessage;
 namespace GossipCluster.Core.Shards.Requests;
 
 /// <summary>Answers the coordinators of reads on other nodes with the digest of a key or its state, and repairs peers for them.</summary>
+/// <remarks>
+/// A counter can have very many unsettled increments, so a replica answers with their sum. The read fetches the single items, and repairs
+/// the copies, only if a peer that differs does not catch up within 250 ms. Reads with <c>pr</c> or <c>read_repair=blocking</c> do not use
+/// this shortcut.
+/// </remarks>
 internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, SlicedWork work) : ShardPart, IHasRequests
 {
     // Writes that are on their way arrive within this time. For older ones, the reader must join whole states.

@@ -13,10 +13,17 @@ internal readonly record struct DirectRead(IReply<WriteReply> Client, WriteComma
 /// <summary>The barrier of these reads has ended. <paramref name="Lacking"/> is what it found, or null if it must be repeated.</summary>
 internal sealed record ReadsReleased(HostedReplica Hosted, List<DirectRead> Reads, DotSet? Lacking) : ShardEffect;
 
-/// <summary>Admits an operation that declares a barrier, once it is known what a read quorum has (docs/design.md#0043).</summary>
+/// <summary>
+/// Admits an operation that declares a barrier, once it is known what a read quorum has (docs/design.md#why-there-is-no-leader).
+/// </summary>
 /// <remarks>
 /// A <i>barrier</i> collects the clocks of a read quorum. A replica that has all their dots has every acknowledged write. The commands of a
 /// turn share one barrier, which asks at the end of the turn, for all replicas that have the same peers.
+/// <para>
+/// Even <c>SET</c> needs its barrier first, unless <c>r</c> is 1. If its replica had missed an acknowledged <c>INCR</c>, <c>SET 10</c>
+/// would not supersede that increment, and readers would see 11. A check after the write would come too late. A command waits up to a
+/// second for a lagging replica, and then moves to another primary. A read moves sooner if that replica's disk is slow.
+/// </para>
 /// </remarks>
 internal sealed class ReadBarriers(ShardContext shard, LatencyEstimate latency) : Admission, ITurnEnd
 {

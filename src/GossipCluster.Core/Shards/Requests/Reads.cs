@@ -203,7 +203,10 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
 
     private void FeedSoon(RunningRead read, in ReadInput input) => shard.Enqueue(read.Hosted.Address, new OwnReadInput(read, input));
 
-    /// <summary>The states must cover the client's context. A strict read must also know whether what it returns was removed (docs/design.md#0035).</summary>
+    /// <summary>
+    /// The states must cover the client's context. A strict read must also know whether what it returns was removed
+    /// (docs/design.md#retries).
+    /// </summary>
     private void CheckCover(RunningRead read, ImmutableArray<object> states)
     {
         if (read.Command.AtLeast is { } token && !Covers(read, read.ClockOf(states), token)) FeedSoon(read, ReadInput.Covers(false));

@@ -226,7 +226,7 @@ internal sealed class RunningWrite(RequestParts parts, HostedReplica hosted, Wri
     private bool LacksMemory =>
         (Origin is not null && Shard.Memory.Refuses(Operation)) || (Parts.Room.LacksRoom(Hosted) && Operation.AddsData);
 
-    /// <summary>If the node is late, another one is asked. The id makes one write of both (docs/design.md#0023).</summary>
+    /// <summary>If the node is late, another one is asked. The id makes one write of both (see <see cref="CoordinatorChoice"/>).</summary>
     private void ForwardWithId(NodeName to, TimeSpan beginBy)
     {
         if (Operation.IsRepeatable && Shard.Rules.GivesIds) Id ??= WriteId.OfNode(Shard.WallClock.ToUnixTimeMilliseconds(), Shard.Random());

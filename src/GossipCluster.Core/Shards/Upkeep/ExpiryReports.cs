@@ -4,7 +4,11 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Upkeep;
 
-/// <summary>Reports the expiries that replicas find, long before the keys may be deleted (docs/design.md#0103).</summary>
+/// <summary>Reports the expiries that replicas find, long before the keys may be deleted.</summary>
+/// <remarks>
+/// The delete of an expired key would come too late for its event: while a member is dead, it waits for an hour. Several primaries, or a
+/// command that finds its key expired, can report the same expiry. Receivers recognize such repeats by key and time.
+/// </remarks>
 internal sealed class ExpiryReports(ShardContext shard) : ShardPart
 {
     // A transfer or a hint can bring a key whose expiry was reported long ago.

@@ -5,10 +5,16 @@ using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Upkeep;
 
-/// <summary>Frees what clients have removed on a node that has no room to catch up (docs/design.md#0062).</summary>
+/// <summary>Frees what clients have removed on a node that has no room to catch up.</summary>
 /// <remarks>
 /// A sync brings removes behind new data, and a full transfer needs room for a whole partition. So the replica walks through its own
 /// items, a page at each tick, and asks a peer which of them are gone.
+/// <para>
+/// A node that stays full and behind spends up to a fifth of its time on these questions. It skips a small key that has new items on the
+/// peer, because it would otherwise apply half of an overwrite. A large key can show such a half until the node has caught up: the old
+/// elements are gone, and the new ones are missing. Keys of atomic buckets need no such care, because a replica catches up before it reads
+/// them.
+/// </para>
 /// </remarks>
 internal sealed class MissedRemoves(ShardContext shard, HostedReplicas replicas) : ShardPart
 {

@@ -6,8 +6,13 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Upkeep;
 
-/// <summary>Frees memory: deletes keys that have expired and, if memory is short, those that expire first (docs/design.md#0036).</summary>
-/// <remarks>The deletes go to the other primaries like writes, but nobody waits for them. Sync brings those that are lost.</remarks>
+/// <summary>
+/// Frees memory: deletes keys that have expired and, if memory is short, those that expire first (docs/design.md#time-and-expiry).
+/// </summary>
+/// <remarks>
+/// The deletes go to the other primaries like writes, but nobody waits for them. Sync brings those that are lost. Eviction skips keys that
+/// <see cref="ExpiryMarks"/> shows to be locks. They would otherwise go first, because locks expire soon.
+/// </remarks>
 internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Syncs syncs, ExpiryReports reports) : ShardPart
 {
     // Requests wait for a step: about 2 ms. With a step at every tick, a shard finds and deletes 12,000 expired keys a second.

@@ -8,6 +8,11 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.Voters;
 
 /// <summary>Keeps the configurations in step with the ring, for decisions and for rights to limits (docs/deciding.md).</summary>
+/// <remarks>
+/// If none of the healthy primaries was a voter before, decisions wait until the data has been copied. If the ring changes twice in quick
+/// succession, they wait for the past primaries (docs/deciding.md#past-primaries). Sending each plain write to the voters too would avoid
+/// that wait, but plain writes would then pause during each reconfiguration.
+/// </remarks>
 internal sealed class Voting(ShardContext shard, HostedReplicas replicas, Census census, PrimaryRoom room, VoterRules rules) : ShardPart
 {
     private readonly Dictionary<HostedReplica, LocalVoter> _voters = [];

@@ -8,6 +8,10 @@ namespace GossipCluster.Core.Shards.Watching;
 /// Follows changes for the readers of this node. For each reader and partition, one replica in the cluster is the source; if it becomes
 /// unavailable, another one replaces it.
 /// </summary>
+/// <remarks>
+/// If a message is lost, the stream restarts from the clock of the last complete round. An idle stream sends two small messages in 5 s. A
+/// watch with a prefix costs as much as one without.
+/// </remarks>
 internal sealed class FeedSubscriptions(ShardContext shard, HostedReplicas replicas) : ShardPart
 {
     // Slightly more than two heartbeats of a source.

@@ -8,7 +8,7 @@ using GossipCluster.Node.Security;
 
 namespace GossipCluster.Node.Http.Cluster;
 
-/// <summary>Lets the cluster know its last verified backup (docs/design.md#0071).</summary>
+/// <summary>Lets the cluster know its last verified backup (see <c>LastBackup</c>).</summary>
 internal static class LastBackupEndpoints
 {
     // The token that makes a backup can report it, and so needs no right to change data.

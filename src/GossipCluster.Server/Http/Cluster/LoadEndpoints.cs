@@ -6,7 +6,7 @@ using GossipCluster.Node.Security;
 
 namespace GossipCluster.Node.Http.Cluster;
 
-/// <summary>Lets tools say that they are about to write a copy of data (docs/design.md#0053).</summary>
+/// <summary>Lets tools say that they are about to write a copy of data (see <c>ClusterOrigin</c>).</summary>
 internal static class LoadEndpoints
 {
     public static void MapLoads(this IEndpointRouteBuilder cluster) =>

@@ -9,7 +9,7 @@ using GossipCluster.Node.Security;
 
 namespace GossipCluster.Node.Http.Cluster;
 
-/// <summary>Begins and ends the restore of a whole cluster. Devices wait in between (docs/design.md#0095).</summary>
+/// <summary>Begins and ends the restore of a whole cluster. Devices wait in between (docs/design.md#offline-devices).</summary>
 internal static class RestoreEndpoints
 {
     private static readonly Refusal BadBackup =

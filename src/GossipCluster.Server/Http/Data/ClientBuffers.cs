@@ -3,7 +3,7 @@ using System.Collections.Concurrent;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>The memory that waits for clients: to read their replies and messages, or to finish their requests. Thread-safe.</summary>
-/// <remarks>These clients are slowed or disconnected before the writes of others are refused (docs/design.md#0062).</remarks>
+/// <remarks>These clients are slowed or disconnected before the writes of others are refused.</remarks>
 /// <param name="limitBytes">The memory that the process may use.</param>
 /// <param name="clock">Measures how long a client has made no progress.</param>
 internal sealed class ClientBuffers(long limitBytes, TimeProvider clock)

@@ -8,6 +8,10 @@ using GossipCluster.Node.Security;
 namespace GossipCluster.Node.Http.Overview;
 
 /// <summary>Collects slow requests, hot keys and sizes from every node.</summary>
+/// <remarks>
+/// Nodes ask each other over HTTP with the caller's token, and each filters its own answer. A node reports only its first entries, at least
+/// 100. So the sum for a key or bucket lacks the nodes on which it ranks lower.
+/// </remarks>
 internal sealed class TopEndpoints(ICluster cluster, NodeTop own, MemberReader members)
 {
     // What leads in the cluster need not lead on each node.

@@ -5,7 +5,10 @@ using GossipCluster.Node.Telemetry;
 
 namespace GossipCluster.Node.Http.Server;
 
-/// <summary>What the package GossipCluster.Node adds to a node, because it needs further libraries (docs/design.md#0038).</summary>
+/// <summary>What the package GossipCluster.Node adds to a node, because it needs further libraries.</summary>
+/// <remarks>
+/// An embedded node loads it by name at run time, so an application gets these features just by referencing that package.
+/// </remarks>
 internal interface INodeExtras
 {
     /// <summary>Those of GossipCluster.Node if the program has that package, otherwise none.</summary>

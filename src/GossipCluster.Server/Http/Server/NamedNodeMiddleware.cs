@@ -13,6 +13,10 @@ namespace GossipCluster.Node.Http.Server;
 /// <remarks>
 /// The caller chooses only a name; the address comes from the metadata. The request is forwarded once, with its whole path and the
 /// caller's own token. So the receiver checks both that it is the named node and what the caller may do.
+/// <para>
+/// The name is in the path, because an older node would ignore a header and answer for itself. The request travels over HTTP and not over
+/// the links, so that the doctor also reaches a node that is cut off.
+/// </para>
 /// </remarks>
 internal sealed class NamedNodeMiddleware(
     RequestDelegate next, IStore store, ICluster cluster, AccessTokens tokens, ClientLimits limits, IRelay? relay = null)

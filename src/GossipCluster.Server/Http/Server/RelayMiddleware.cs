@@ -5,8 +5,13 @@ namespace GossipCluster.Node.Http.Server;
 
 /// <summary>
 /// Forwards data requests to another member while this node cannot serve them, because it is reading its data from disk or its disk is
-/// damaged. Clients notice a restart only as a longer response time. See decision 0030. Without a relay, these requests are refused.
+/// damaged. Clients notice a restart only as a longer response time. Without a relay, these requests are refused.
 /// </summary>
+/// <remarks>
+/// Reading the disk takes seconds, and coordinating requests before that would need a "not yet" state in ring, links and shards. The node
+/// finds the members in the file <c>members</c> of its data directory, and a header keeps them from forwarding a request again. The cost is
+/// that members must reach each other's HTTP ports.
+/// </remarks>
 internal sealed class RelayMiddleware(RequestDelegate next, IStore store, IRelay? relay = null)
 {
     /// <summary>The header that names the node that forwarded a request. A node never forwards such a request again, so requests cannot loop.</summary>

@@ -8,7 +8,7 @@ namespace GossipCluster.Core.Tests.Data.Types;
 
 public abstract partial class ExpiryTests
 {
-    /// <summary>All scenarios in a bucket type without a time to live, and those of its covers (docs/design.md#0045).</summary>
+    /// <summary>All scenarios in a bucket type without a time to live, and those of its covers (see <c>Covers</c>).</summary>
     public sealed class InTypeWithoutTime() : ExpiryTests(null)
     {
         [Theory]

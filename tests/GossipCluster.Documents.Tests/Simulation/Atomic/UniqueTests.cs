@@ -10,7 +10,7 @@ using static GossipCluster.Simulation.Tests.Atomic.UserCall;
 
 namespace GossipCluster.Simulation.Tests.Atomic;
 
-/// <summary>Unique values and numbers (docs/design.md#0089). In the stories, A, B and C vote, and A proposes.</summary>
+/// <summary>Unique values and numbers (docs/design.md#transactions). In the stories, A, B and C vote, and A proposes.</summary>
 public sealed class UniqueTests
 {
     // Writes go on, but no new index is built.

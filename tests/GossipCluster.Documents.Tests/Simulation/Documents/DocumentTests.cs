@@ -8,7 +8,7 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Simulation.Tests.Documents;
 
-/// <summary>Documents in a cluster (docs/design.md#0076).</summary>
+/// <summary>Documents in a cluster (docs/design.md#documents).</summary>
 public sealed class DocumentTests
 {
     private static readonly Key Order = Key.Of("documents", "b", "order");

@@ -3,7 +3,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Documents;
 
-/// <summary>The elements of lists in a cluster (docs/design.md#0084).</summary>
+/// <summary>The elements of lists in a cluster (docs/design.md#documents).</summary>
 public sealed class ElementTests
 {
     private static readonly Promise[] Promises =

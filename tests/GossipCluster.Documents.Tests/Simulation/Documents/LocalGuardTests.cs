@@ -11,7 +11,7 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 
 namespace GossipCluster.Simulation.Tests.Documents;
 
-/// <summary>Guards that do not decide (docs/design.md#0086).</summary>
+/// <summary>Guards that do not decide (docs/design.md#documents).</summary>
 public sealed class LocalGuardTests
 {
     private static readonly Key Product = Key.Of("documents", "b", "product");

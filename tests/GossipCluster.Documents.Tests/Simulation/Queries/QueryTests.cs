@@ -2,7 +2,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 
-/// <summary>Queries in a cluster with random faults (docs/design.md#0080).</summary>
+/// <summary>Queries in a cluster with random faults (docs/design.md#queries).</summary>
 public sealed class QueryTests
 {
     [Fact]

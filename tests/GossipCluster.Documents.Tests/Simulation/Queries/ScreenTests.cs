@@ -3,7 +3,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Queries;
 
-/// <summary>Conditions, orders, counts and sums in a cluster with random faults (docs/design.md#0088).</summary>
+/// <summary>Conditions, orders, counts and sums in a cluster with random faults (docs/design.md#queries).</summary>
 public sealed class ScreenTests
 {
     [Slow]

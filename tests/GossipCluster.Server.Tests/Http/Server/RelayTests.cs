@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace GossipCluster.Node.Tests.Http.Server;
 
-/// <summary>A node that is not ready forwards requests to another member. Decision 0030.</summary>
+/// <summary>A node that is not ready forwards requests to another member.</summary>
 public sealed class RelayTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);

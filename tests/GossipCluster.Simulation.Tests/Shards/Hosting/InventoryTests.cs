@@ -5,7 +5,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Shards.Hosting;
 
-/// <summary>An inventory stands for the answers of replicas that hold nothing (docs/design.md#0059).</summary>
+/// <summary>An inventory stands for the answers of replicas that hold nothing (see <c>Inquiries</c>).</summary>
 public sealed class InventoryTests
 {
     [Theory]

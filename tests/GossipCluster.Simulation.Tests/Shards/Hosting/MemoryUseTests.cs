@@ -6,7 +6,7 @@ using GossipCluster.Core.Shards.Requests;
 
 namespace GossipCluster.Simulation.Tests.Shards.Hosting;
 
-/// <summary>A node that is short of memory refuses work, and catches up when it has room again (docs/design.md#0062).</summary>
+/// <summary>A node that is short of memory refuses work, and catches up when it has room again (docs/design.md#inside-a-node).</summary>
 public sealed class MemoryUseTests
 {
     private static readonly Key Name = Key.Of("redis", "0", "name");

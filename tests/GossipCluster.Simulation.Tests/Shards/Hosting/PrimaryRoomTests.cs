@@ -8,7 +8,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Shards.Hosting;
 
-/// <summary>A partition whose primaries are full stops growing, and can still be read and emptied (docs/design.md#0062).</summary>
+/// <summary>A partition whose primaries are full stops growing, and can still be read and emptied (docs/design.md#inside-a-node).</summary>
 public sealed class PrimaryRoomTests
 {
     internal static readonly Mutant[] Mutants =

@@ -5,7 +5,7 @@ using GossipCluster.Redis;
 
 namespace GossipCluster.Simulation.Tests.Shards.Requests;
 
-/// <summary>Writes that go to the other primaries while the own disk writes them (docs/design.md#0046).</summary>
+/// <summary>Writes that go to the other primaries while the own disk writes them (see <c>EarlyCopies</c>).</summary>
 public sealed class EarlyCopiesTests
 {
     [Fact]

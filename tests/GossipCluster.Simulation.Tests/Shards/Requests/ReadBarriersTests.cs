@@ -10,7 +10,7 @@ using GossipCluster.Redis;
 
 namespace GossipCluster.Simulation.Tests.Shards.Requests;
 
-/// <summary>Redis commands see every acknowledged write (docs/design.md#0043).</summary>
+/// <summary>Redis commands see every acknowledged write (docs/design.md#why-there-is-no-leader).</summary>
 public sealed class ReadBarriersTests
 {
     private static readonly Key Members = Key.Of("redis", "0", "members");

@@ -3,7 +3,7 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Shards.Tracking;
 
-/// <summary>The caches of Redis clients in a cluster (docs/design.md#0104).</summary>
+/// <summary>The caches of Redis clients in a cluster (see <c>Tracker</c>).</summary>
 public sealed class TrackingTests
 {
     private static readonly Dictionary<string, TrackingRules> Mutants = new(StringComparer.Ordinal)

@@ -5,7 +5,7 @@ using GossipCluster.Core.Shards.Replication;
 
 namespace GossipCluster.Simulation.Tests.Shards.Upkeep;
 
-/// <summary>A full node frees what was removed while it was away, although it has no room to catch up (docs/design.md#0062).</summary>
+/// <summary>A full node frees what was removed while it was away, although it has no room to catch up.</summary>
 public sealed class MissedRemovesTests
 {
     private static readonly Key Members = Key.Of("redis", "0", "members");
