@@ -193,8 +193,12 @@ Task("Pack")
     .Does(() =>
     {
         CleanDirectory(packages);
-        foreach (var library in new[] { "Core", "Actors", "Client", "Commands", "Server", "Embedded", "Node", "Extensions", "Aspire", "Offline" })
-            Run("dotnet", $"pack src/GossipCluster.{library} {common} -o \"{packages}\"");
+
+        // The target Publish packs the tool, together with its node.
+        var libraries = GetFiles("src/*/*.csproj")
+            .Where(project => System.IO.File.ReadAllText(project.FullPath).Contains("<IsPackable>true</IsPackable>"))
+            .Where(project => project.GetFilename().FullPath != "GossipCluster.Cli.csproj");
+        foreach (var library in libraries) Run("dotnet", $"pack \"{library}\" {common} -o \"{packages}\"");
     });
 
 Task("Archives")
