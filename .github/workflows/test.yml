@@ -1,4 +1,4 @@
-# Runs the tests on Linux, Windows and macOS, and builds and starts the image.
+# Runs the tests on Linux, Windows and macOS, compiles the adapter for pbm, and builds and starts the image.
 name: Test
 
 on:
@@ -37,6 +37,19 @@ jobs:
       - run: dotnet tool restore
       - name: Build the archive, and start its programs
         run: dotnet cake --target=Archives --rid=${{ matrix.rid }}
+
+  # The solution compiles the adapter only against copies of Petabridge.Cmd's signatures. This job uses the real package.
+  pbm:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          global-json-file: global.json
+      - run: dotnet build -c Release src/GossipCluster.Node -p:PetabridgeCmd=true
 
   image:
     strategy:
