@@ -82,6 +82,8 @@
     - href: reference/cli.md
     - href: reference/configuration.md
     - href: reference/expert-settings.md
+    - href: reference/exceptions.md
+    - href: reference/caps.md
     - href: reference/metrics.md
     - href: reference/redis-commands.md
     - href: reference/offline-protocol.md

@@ -48,7 +48,7 @@ public sealed class StoryTests
         };
     }
 
-    /// <summary>The exception in docs/start/guarantees.md: A has forgotten its vote, and only B could tell it.</summary>
+    /// <summary>The exception in docs/reference/exceptions.md: A has forgotten its vote, and only B could tell it.</summary>
     [Theory]
     [InlineData(false, false)]
     [InlineData(true, true)]

@@ -96,7 +96,7 @@ public sealed class OfflineStoryTests
         Assert.Equal(ChangeState.Uncertain, Assert.Single(backup.Copy.Failed).State);
     }
 
-    /// <summary>The exception in docs/start/guarantees.md. File and bucket are the same as if the till had never synced.</summary>
+    /// <summary>The exception in docs/reference/exceptions.md. File and bucket are the same as if the till had never synced.</summary>
     [Fact]
     public void A_file_from_before_the_first_sync_counts_again_if_its_till_was_forgotten()
     {
