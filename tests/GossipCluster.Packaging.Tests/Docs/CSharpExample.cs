@@ -36,13 +36,17 @@ internal static class CSharpExample
     }
 
     /// <summary>Writes the program of a block over the last of that name. Returns the arguments of <c>dotnet</c> that run it.</summary>
-    public static string[] Build(Page page, string block, string name)
+    public static string[] Build(Page page, string block, string name) => Build(Compile(page, block), name);
+
+    /// <summary>The same for a program that is already compiled.</summary>
+    public static string[] Build(CSharpCompilation compiled, string name)
     {
         // The program must be beside the tests to use their libraries.
         var tests = typeof(CSharpExample).Assembly.Location;
         var program = Path.Combine(AppContext.BaseDirectory, $"{name}.dll");
         using var file = File.Create(program);
-        Assert.True(Compile(page, block).Emit(file, cancellationToken: TestContext.Current.CancellationToken).Success);
+        var emitted = compiled.Emit(file, cancellationToken: TestContext.Current.CancellationToken);
+        Assert.True(emitted.Success, string.Join('\n', emitted.Diagnostics));
         return
         [
             "exec", "--runtimeconfig", Path.ChangeExtension(tests, "runtimeconfig.json"),

@@ -43,22 +43,12 @@ internal static partial class ShellExample
     /// <summary>Returns a sentence for each command that has not done what the page says.</summary>
     public static async Task<IReadOnlyList<string>> RunAsync(Page page, GossipDev cluster)
     {
-        var lines = LinesOf(page);
+        var lines = LinesOf(page.BlocksIn("bash"));
         if (lines.Find(OtherAddress().IsMatch) is { } other) return [$"{page.Name}: this is no address of 'gossip dev': {other}"];
         var folder = Directory.CreateTempSubdirectory("gossip-example-");
         try
         {
-            await File.WriteAllTextAsync(Path.Combine(folder.FullName, "page.sh"), ForTest(string.Join('\n', lines), cluster));
-            var (code, output) = await Command.RunAsync(["bash", "-c", Prelude], folder.FullName, EnvironmentOf(cluster));
-            if (code != 0) return [$"{page.Name}: exit code {code}\n{output}"];
-            return
-            [
-                .. from line in lines.Index()
-                   let number = (line.Index + 1).ToString(CultureInfo.InvariantCulture)
-                   let problem = ProblemOf(line.Item, Path.Combine(folder.FullName, number))
-                   where problem is not null
-                   select $"{page.Name}:{number}: {problem}",
-            ];
+            return await RunAsync(page, ForTest(string.Join('\n', lines), cluster), folder.FullName, EnvironmentOf(cluster));
         }
         finally
         {
@@ -66,11 +56,28 @@ internal static partial class ShellExample
         }
     }
 
-    /// <summary>The lines of the page. Those outside of the blocks are empty.</summary>
-    private static List<string> LinesOf(Page page)
+    /// <summary>The same for a script with the line numbers of its page. The shell runs the setup first.</summary>
+    public static async Task<IReadOnlyList<string>> RunAsync(
+        Page page, string script, string folder, IReadOnlyDictionary<string, string> environment, string setup = "")
+    {
+        await File.WriteAllTextAsync(Path.Combine(folder, "page.sh"), script);
+        var (code, output) = await Command.RunAsync(["bash", "-c", $"{setup}\n{Prelude}"], folder, environment);
+        if (code != 0) return [$"{page.Name}: exit code {code}\n{output}"];
+        return
+        [
+            .. from line in script.Split('\n').Index()
+               let number = (line.Index + 1).ToString(CultureInfo.InvariantCulture)
+               let problem = ProblemOf(line.Item, Path.Combine(folder, number))
+               where problem is not null
+               select $"{page.Name}:{number}: {problem}",
+        ];
+    }
+
+    /// <summary>The lines of a page. Those outside of these blocks are empty.</summary>
+    public static List<string> LinesOf(IEnumerable<string> blocks)
     {
         List<string> lines = [];
-        foreach (var block in page.BlocksIn("bash")) lines.AddRange(block.Split('\n').Skip(lines.Count).ToList());
+        foreach (var block in blocks) lines.AddRange(block.Split('\n').Skip(lines.Count).ToList());
         return lines;
     }
 
@@ -104,6 +111,11 @@ internal static partial class ShellExample
         {
             var shown = ExpectedReply().Match(line);
             return !shown.Success || reply == shown.Groups["reply"].Value ? null : $"the reply is {reply}";
+        }
+
+        if (Read("printed")?.ReplaceLineEndings(" ") is { } printed)
+        {
+            return line.EndsWith($" # {printed}", StringComparison.Ordinal) ? null : $"the program prints {printed}";
         }
 
         if (Read("status") is not { } status) return null;
