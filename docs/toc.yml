@@ -4,6 +4,8 @@
     - href: ../README.md
     - href: start/install.md
     - href: start/quick-start.md
+    - href: start/tutorial.md
+    - href: start/tutorial-device.md
     - href: start/concepts.md
     - href: start/guarantees.md
     - href: start/limits.md
