@@ -4,6 +4,8 @@
     - href: ../README.md
     - href: start/install.md
     - href: start/quick-start.md
+    - href: start/tutorial.md
+    - href: start/tutorial-device.md
     - href: start/concepts.md
     - href: start/guarantees.md
     - href: start/limits.md
@@ -82,6 +84,8 @@
     - href: reference/cli.md
     - href: reference/configuration.md
     - href: reference/expert-settings.md
+    - href: reference/exceptions.md
+    - href: reference/caps.md
     - href: reference/metrics.md
     - href: reference/redis-commands.md
     - href: reference/offline-protocol.md

@@ -10,6 +10,16 @@ namespace GossipCluster.Client;
 /// Three values are compared. <i>Before</i> and <i>after</i> are the object as its class writes it, and show what has changed.
 /// <i>Stored</i> can have members that the class does not know, and can lack members for which the class has a default.
 /// If the document is missing, the steps create it, unless another client is faster.
+/// <para>
+/// If a document is not stored exactly as its class writes it, the planned steps are applied to the stored JSON, and the result is read and
+/// compared with the application's object. If they differ, the client writes the whole converted document with a guard, or throws.
+/// Applications can put any code into setters, converters and callbacks of the serializer, so a case for each would always miss one.
+/// </para>
+/// <para>
+/// Such a write reads and writes the JSON once more in memory. A conversion needs a majority in every mode, because two sides of a network
+/// partition would otherwise both add it to a sum. An update of a member with logic takes the same path. Its receipt stands for the
+/// application's own steps, so that a repeat counts once.
+/// </para>
 /// </remarks>
 internal sealed class DocumentDifference(JsonElement stored, Snapshot before, Snapshot after)
 {
@@ -57,7 +67,7 @@ internal sealed class DocumentDifference(JsonElement stored, Snapshot before, Sn
         return steps;
     }
 
-    /// <summary>Steps after which the document reads as the object (docs/design.md#0110).</summary>
+    /// <summary>Steps after which the document reads as the object.</summary>
     /// <exception cref="InvalidOperationException">The change cannot be written safely. The message names the cure.</exception>
     public EditPlan Plan(EditRoute route, StepForm form, bool maintains = true)
     {

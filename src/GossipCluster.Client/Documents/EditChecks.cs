@@ -9,6 +9,7 @@ namespace GossipCluster.Client;
 /// <remarks>
 /// A check of a whole object would fail again and again beside a busy counter in it, so later attempts check less. An assigned object is
 /// then checked member by member. If the callback has kept two different values of a member, it only copies that member.
+/// <para>After an unknown outcome, the client repeats the write without its checks, so the later write wins.</para>
 /// </remarks>
 internal sealed class EditChecks(EditMode mode)
 {

@@ -7,7 +7,11 @@ using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>Keeps one change within the selections of its device (docs/design.md#0093).</summary>
+/// <summary>Keeps one change within the selections of its device (see <see cref="Selection"/>).</summary>
+/// <remarks>
+/// It tests each written key before the first step, so that no guard sees a foreign document. It tests the keys again after the last step,
+/// in the same draft.
+/// </remarks>
 internal sealed class AccessCheck(BucketDraft bucket, DeviceAccess access, AtomicBatch batch)
 {
     private const string Unknown = "does not exist, or is not among the documents that this user may change";

@@ -25,7 +25,9 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
     /// <summary>The positions of earlier changes in the same request. Unless they were applied, this one is refused.</summary>
     public IReadOnlyList<int> Needs { get; init; } = [];
 
-    /// <summary>A random id, which tells it from another change with the same number (docs/design.md#0096); 0 if it has none.</summary>
+    /// <summary>
+    /// A random id, which tells it from another change with the same number (see <see cref="MarkEditor"/>); 0 if it has none.
+    /// </summary>
     public ulong Id { get; init; }
 
     /// <summary>The id of the previous change of its run; 0 if there is none.</summary>

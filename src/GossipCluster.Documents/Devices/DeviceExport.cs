@@ -4,7 +4,7 @@ using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>What a backup needs besides values, so that devices can heal a restored cluster (docs/design.md#0095).</summary>
+/// <summary>What a backup needs besides values, so that devices can heal a restored cluster (docs/design.md#offline-devices).</summary>
 public static class DeviceExport
 {
     /// <summary>Null for a key that clients see.</summary>

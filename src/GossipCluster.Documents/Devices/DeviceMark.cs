@@ -4,7 +4,16 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>All that a bucket stores about a device (docs/design.md#0081).</summary>
+/// <summary>All that a bucket stores about a device (docs/design.md#offline-devices).</summary>
+/// <remarks>
+/// Each start of the application numbers its changes from 1, under a random id. With one counter for each device, a restored file would use
+/// numbers again, and its new changes would be skipped. Refusals are in the mark because a reply can be lost. So are those of the
+/// application, because an earlier attempt may have passed.
+/// <para>
+/// Marks do not expire, and listings, queries and the change feed leave them out. Deleting all documents keeps them, because an outbox
+/// could otherwise count again. Each upload stores the whole mark, and a device that only downloads stores it every ten minutes.
+/// </para>
+/// </remarks>
 /// <param name="Id">Differs from that of every earlier mark of the device, in any cluster.</param>
 /// <param name="Revision">How many changes were processed.</param>
 /// <param name="RefusedCount">How many of them were refused.</param>

@@ -7,7 +7,9 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>One request of a device: check its mark, process its changes, and compare its ranges (docs/design.md#0081).</summary>
+/// <summary>
+/// One request of a device: check its mark, process its changes, and compare its ranges (docs/design.md#offline-devices).
+/// </summary>
 /// <remarks>All of it happens in one draft. So a mark is chosen together with its changes, and matches the documents beside it.</remarks>
 internal sealed class DeviceSync(BucketDraft bucket, DeviceRoster roster, SyncDevice request)
 {

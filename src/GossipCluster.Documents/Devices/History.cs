@@ -4,7 +4,16 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>Where the data of a cluster comes from (docs/design.md#0095).</summary>
+/// <summary>Where the data of a cluster comes from (docs/design.md#offline-devices).</summary>
+/// <remarks>
+/// A restore into a new cluster gives the marks a random <i>era</i>. A counted one would repeat if a backup is restored twice. A cluster
+/// and all that are restored from it are one <i>family</i>.
+/// <para>
+/// A device without a mark starts from revision 0 only if its origin is from this family, and the bucket has not forgotten its mark. It has
+/// then registered after the backup, and also takes the place of a mark with its name that has processed nothing. For this, each forgotten
+/// mark leaves 8 bytes in the bucket.
+/// </para>
+/// </remarks>
 /// <param name="Family">The same in a cluster and in all that were restored from its backups, with their marks.</param>
 /// <param name="Era">0 in the first cluster of a family, and a random number in each restored one.</param>
 public readonly record struct History(ulong Family, ulong Era)

@@ -4,11 +4,16 @@ using GossipCluster.Core.Slicing;
 namespace GossipCluster.Documents.Devices;
 
 /// <summary>Finds the mark of a request, or registers one. It decides whether the bucket is the one that the device knows.</summary>
+/// <remarks>
+/// A device learns the id of its mark before its first upload, and names it in each request. So once the device is forgotten, no old
+/// request has an effect. A mark that lacks outcomes which its device knows has lost decisions, and is deleted unless it comes from a
+/// backup.
+/// </remarks>
 internal sealed class MarkCheck(BucketDraft bucket, DeviceRoster roster, SyncDevice request)
 {
     private DeviceSyncRules Rules => bucket.SyncRules;
 
-    /// <summary>True for a device that has registered after the backup of this cluster (docs/design.md#0095).</summary>
+    /// <summary>True for a device that has registered after the backup of this cluster (see <see cref="History"/>).</summary>
     private bool IsYoungerThanBackup =>
         request is { Version: > 1, Mark: { } id, History.Era: not 0 } && request.History.Era != request.Era
         && request.Origin == request.History.OriginOf(bucket.Key, request.Device, id) && !roster.MayHaveForgotten(id);

@@ -3,6 +3,12 @@ using System.Diagnostics;
 namespace GossipCluster.Documents.Devices;
 
 /// <summary>Advances a mark during one upload, and keeps its size bounded.</summary>
+/// <remarks>
+/// After a snapshot of its memory, a process uses numbers again, and the mark would skip its changes without an error. So each change names
+/// its own random id and that of its predecessor. A hash of the content would not do, because a refusal replaces the content. A running
+/// hash of the ids would show a fork, but not where it began. The last 128 ids take 1 KiB of the mark, and an older fork makes changes
+/// uncertain.
+/// </remarks>
 /// <param name="before">The stored mark.</param>
 /// <param name="acknowledged">The revision whose outcomes the device has stored.</param>
 /// <param name="rules">The rules.</param>
@@ -35,7 +41,7 @@ internal sealed class MarkEditor(DeviceMark before, long acknowledged, DeviceSyn
     /// <inheritdoc cref="IsApplied(DeviceChange)"/>
     public bool IsApplied(RepeatedChange change) => _runs.GetValueOrDefault(change.Run)?.HasApplied(change.Number) == true;
 
-    /// <summary>False if the mark may have other changes under the numbers of these, or before them (docs/design.md#0096).</summary>
+    /// <summary>False if the mark may have other changes under the numbers of these, or before them.</summary>
     /// <param name="ofRun">Consecutive changes of one run.</param>
     public bool Continues(IReadOnlyList<DeviceChange> ofRun)
     {

@@ -5,7 +5,9 @@ using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>The documents whose names have hashes that begin with the same hexadecimal digits (docs/design.md#0082).</summary>
+/// <summary>
+/// The documents whose names have hashes that begin with the same hexadecimal digits (docs/reference/offline-protocol.md#download).
+/// </summary>
 /// <param name="First">The least hash in the range.</param>
 /// <param name="Digits">How many digits all hashes share, 0 to 16.</param>
 public readonly record struct NameRange(ulong First, int Digits)

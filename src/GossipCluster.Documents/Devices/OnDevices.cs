@@ -8,7 +8,9 @@ using static GossipCluster.Documents.Devices.DeviceLimits;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>An operation for the devices that keep an offline copy of an atomic bucket of documents (docs/design.md#0081).</summary>
+/// <summary>
+/// An operation for the devices that keep an offline copy of an atomic bucket of documents (docs/design.md#offline-devices).
+/// </summary>
 public abstract record OnDevices : OnBucket
 {
     internal const byte WireCode = 248;

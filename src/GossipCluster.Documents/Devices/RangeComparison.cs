@@ -3,7 +3,8 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Documents.Devices;
 
-/// <summary>Answers the ranges of one request from an index that is up to date (docs/design.md#0082).</summary>
+/// <summary>Answers the ranges of one request from an index that is up to date (docs/design.md#offline-devices).</summary>
+/// <remarks>All waiting devices wake together, so they get sums instead of a difference of more than 32 KiB.</remarks>
 internal sealed class RangeComparison(BucketDraft bucket, TagIndex index, IReadOnlyList<ulong> have, bool mayWait)
 {
     // One change wakes all devices of a bucket at once. Beyond this size they get sums, and fetch the documents with further requests.

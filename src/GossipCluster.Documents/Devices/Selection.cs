@@ -26,7 +26,16 @@ public sealed record DeviceAccess(Selection? Reads, Selection? Writes, bool MayH
     public bool IsWhole => Reads is null && Writes is null;
 }
 
-/// <summary>The documents of a bucket that match any of some searches (docs/design.md#0093).</summary>
+/// <summary>The documents of a bucket that match any of some searches (docs/design.md#offline-devices).</summary>
+/// <remarks>
+/// With a bucket for each user instead, a reassignment would be a copy and a delete, and no query would find all documents. The cost is
+/// that each request plans its conditions, and that a document has a tag in each selection that contains it.
+/// <para>
+/// Sums are remembered for each selection, because a sum from an earlier, wider one would return foreign documents. An error never gives an
+/// empty answer, because that would delete the device's copy. The selection is in the body of a request, because a node of 0.5 would ignore
+/// a parameter, and send the whole bucket.
+/// </para>
+/// </remarks>
 public sealed class Selection : IEquatable<Selection>
 {
     /// <summary>The most searches in a selection.</summary>

@@ -5,8 +5,17 @@ namespace GossipCluster.Documents.Devices;
 /// <summary>What a device must do to have the bucket's documents of a range: store these, and delete those with these tags.</summary>
 internal sealed record TagDifference(List<DocumentTag> Missing, List<ulong> Gone);
 
-/// <summary>The tags of the documents in one view. It is derived, and exists only in memory (docs/design.md#0082).</summary>
-/// <remarks>Invariant: a key that the walk has passed is <see cref="Stale"/>, or has the tag of its durable items.</remarks>
+/// <summary>The tags of the documents in one view. It is derived, and exists only in memory (docs/design.md#offline-devices).</summary>
+/// <remarks>
+/// Invariant: a key that the walk has passed is <see cref="Stale"/>, or has the tag of its durable items. The hash tree of the replica
+/// cannot serve, because it includes dots: an id compaction would make devices download unchanged documents. The index remembers its recent
+/// sums, so a device with such a sum gets the difference in one round trip.
+/// <para>
+/// A build reads all selected documents, and their uploads wait for that. It is repeated after an idle time, a change of the proposer, a
+/// full transfer or an id compaction. Sums have 64 bits. That is safe against accidents, but a client that may write to a bucket could
+/// construct changes that leave its sum the same.
+/// </para>
+/// </remarks>
 internal sealed class TagIndex(Key bucket, BucketView view, int recentSumsMin)
 {
     // Estimates of the heap, without the bytes of the keys.

@@ -14,6 +14,7 @@ namespace GossipCluster.Extensions.Subscriptions;
 /// so deciding reads find all records. A listing of keys could miss the latest ones.
 /// The set with the fencing number also has the purpose: which documents the records are about. A worker for other documents would take
 /// every record for a delete. Records of version 0.6 have no purpose, and get that of their next worker.
+/// <para>Elements of sets also take less memory than a key for each record.</para>
 /// </remarks>
 internal sealed class Records(IGossipCluster store, SubscriptionId subscription, string? purpose = null)
 {

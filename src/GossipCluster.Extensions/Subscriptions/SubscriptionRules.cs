@@ -2,7 +2,7 @@ using GossipCluster.Client;
 
 namespace GossipCluster.Extensions.Subscriptions;
 
-/// <summary>The rules by which a worker misses nothing (docs/design.md#0091).</summary>
+/// <summary>The rules by which a worker misses nothing.</summary>
 /// <remarks>Virtual only for tests, which break them one by one to prove that they detect each break.</remarks>
 internal class SubscriptionRules
 {

@@ -3,11 +3,16 @@ using GossipCluster.Client;
 
 namespace GossipCluster.Extensions.Subscriptions;
 
-/// <summary>Runs a subscription during one lease. It can be killed at any point (docs/design.md#0091).</summary>
+/// <summary>Runs a subscription during one lease. It can be killed at any point (docs/design.md#change-feeds).</summary>
 /// <remarks>
 /// <code>
 ///   feed -> backlog -> read, and open the records -> handlers -> close the records
 /// </code>
+/// <para>
+/// A document is read with the context of its event, because a plain read can be older, and no further event would come. A missing document
+/// is confirmed by a deciding read, because the feed's copy can be behind, ahead, or an empty fallback. While that read and the feed
+/// disagree, the worker reads again later. A change costs a read and a share of two decisions.
+/// </para>
 /// </remarks>
 internal sealed class Worker<T>(
     DocumentSource<T> source, Records records, Backlog backlog, SubscriptionStatus status, SubscriptionOptions options)

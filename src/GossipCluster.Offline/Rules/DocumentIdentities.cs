@@ -4,7 +4,7 @@ using GossipCluster.Offline.Rules.Recovery;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>Ties changes to the documents that they were made for (docs/design.md#0094).</summary>
+/// <summary>Ties changes to the documents that they were made for (see <c>DocumentIdentity</c>).</summary>
 internal sealed class DocumentIdentities(StoredBucket stored)
 {
     /// <summary>True for a document that an edit has created from its initial value.</summary>

@@ -3,11 +3,19 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>How far the comparison of the whole bucket has come. It ends with the documents of one moment (docs/design.md#0109).</summary>
+/// <summary>How far the comparison of the whole bucket has come. It ends with the documents of one moment.</summary>
 /// <remarks>
 /// <code>
 /// root --sums--> smaller ranges --the sums differ at the end--> root, with the bucket's sum --the sums still differ--> root
 /// </code>
+/// <para>
+/// The node keeps no state for a download. A snapshot for each device would keep old versions in the node's memory for as long as the
+/// slowest link needs. The cost is that a download of several replies is written twice.
+/// </para>
+/// <para>
+/// The difference since the bucket's sum misses a version that was fetched and has vanished since, so a further pass can be needed. A
+/// device that never catches up would show nothing new, so after several passes it shows each range as it arrives.
+/// </para>
 /// </remarks>
 internal sealed record DownloadProgress(DeviceRules Rules)
 {

@@ -6,7 +6,10 @@ using GossipCluster.Offline.Protocol;
 namespace GossipCluster.Offline.Rules;
 
 /// <summary>A shown document that knows which change of the outbox has put each of its objects, arrays and elements there.</summary>
-/// <remarks>It goes by instances. Values would not do, because somebody else may have stored an equal object at the same place.</remarks>
+/// <remarks>
+/// It goes by instances. Values would not do, because somebody else may have stored an equal object at the same place. A change is refused
+/// together with the waiting changes that have stored what it works on. Guards could not ensure that.
+/// </remarks>
 internal sealed class Origins(JsonObject? confirmed)
 {
     private readonly Dictionary<JsonNode, long> _changeIds = [];

@@ -2,7 +2,7 @@ using GossipCluster.Json.Devices.Replies;
 
 namespace GossipCluster.Offline.Rules;
 
-/// <summary>What a download has brought so far. The device does not show it yet (docs/design.md#0109).</summary>
+/// <summary>What a download has brought so far. The device does not show it yet (see <see cref="DownloadProgress"/>).</summary>
 /// <remarks>The file has no pending deletes. After a restart, the comparison finds them again.</remarks>
 internal sealed class PendingDocuments(ConfirmedTags confirmed)
 {

@@ -9,7 +9,11 @@ using GossipCluster.Offline.Rules;
 namespace GossipCluster.Offline.Storage;
 
 /// <summary>The indexes of one bucket. They change in the same transaction as its documents.</summary>
-/// <remarks>An index of SQLite on a JSON expression would round decimals, compare times as text, and not reach into arrays.</remarks>
+/// <remarks>
+/// An index of SQLite on a JSON expression would round decimals, compare times as text, and not reach into arrays. So a table has the
+/// values as bytes that sort as on a node. A copy is small enough to build an index on demand, so the application declares none. The cost
+/// is that the first query of a member reads the whole bucket.
+/// </remarks>
 internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndexes
 {
     public const int CountMax = 32;

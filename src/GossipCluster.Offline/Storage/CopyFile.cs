@@ -4,6 +4,10 @@ namespace GossipCluster.Offline.Storage;
 /// <remarks>
 /// It stays locked while it is open, because its owner keeps the outbox in memory. It has a rollback journal and no write-ahead log,
 /// so that the one file has all committed changes even after a crash.
+/// <para>
+/// To encrypt the file, change its key or drop removed data, it writes a new file and renames it, which needs room for both. SQLite's
+/// <c>secure_delete</c> would miss the fragments of rows that have moved between pages.
+/// </para>
 /// </remarks>
 internal sealed partial class CopyFile : IDisposable
 {

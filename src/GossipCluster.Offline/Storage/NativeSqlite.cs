@@ -6,6 +6,10 @@ namespace GossipCluster.Offline.Storage;
 /// <remarks>
 /// On Linux, a library looks for its own exported functions first among the global ones of the process. Desktop toolkits load the
 /// system's SQLite globally. Two builds that call each other crash the process.
+/// <para>
+/// The package calls SQLite3 Multiple Ciphers directly, so an application can have two builds. Microsoft.Data.Sqlite has one library for
+/// the whole process, and a library without ciphers ignores a key.
+/// </para>
 /// </remarks>
 internal static partial class NativeSqlite
 {

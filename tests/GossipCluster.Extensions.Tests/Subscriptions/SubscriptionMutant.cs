@@ -6,10 +6,19 @@ namespace GossipCluster.Extensions.Tests.Subscriptions;
 /// <summary>A simpler design of subscriptions that misses changes.</summary>
 public enum SubscriptionMutant
 {
+    /// <summary>After a crash during the call, a document that has returned to its recorded state looks handled.</summary>
     RecordOnlyAfterCall,
+
+    /// <summary>After a crash before the call, the document looks handled.</summary>
     RecordBeforeCall,
+
+    /// <summary>The hash of the present state hides a change during the call.</summary>
     RecordPresentState,
+
+    /// <summary>A scan before the watch misses the changes in between.</summary>
     ScanBeforeWatch,
+
+    /// <summary>A scan of only the documents misses deletes.</summary>
     ScanOnlyDocuments,
 }
 

@@ -4,7 +4,7 @@ using GossipCluster.MultiNode.TestKit;
 
 namespace GossipCluster.Offline.Tests.Laws;
 
-/// <summary>Generated classes and histories against plain C# (docs/design.md#0110).</summary>
+/// <summary>Generated classes and histories against plain C#.</summary>
 /// <remarks>GOSSIPCLUSTER_CLASSES and GOSSIPCLUSTER_HISTORIES set the size of a longer run.</remarks>
 public sealed class LawTests : DeviceTest
 {

@@ -17,6 +17,9 @@ internal enum EditRoute
 }
 
 /// <summary>Walks an object before and after its callback, beside the stored document, and plans the steps and their checks.</summary>
+/// <remarks>
+/// It notes the instances, to tell an assignment from a change in place. Without an id, the identity of an element is a guess.
+/// </remarks>
 internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepForm form)
 {
     // A node stores a replacement or an array in at most 4 MiB.

@@ -10,6 +10,16 @@ namespace GossipCluster.Client.Queries;
 internal sealed record SortExpression(LambdaExpression? Member, bool Descends);
 
 /// <summary>A query as the application has written it. It is translated for each run, so it sees the present captured values.</summary>
+/// <remarks>
+/// Nothing is filtered or sorted in the client, because pages, counts and unique indexes are right only if the cluster decides the whole
+/// condition. A LINQ provider would offer operators that download a bucket. The class itself is one more condition, on the discriminator or
+/// on a prefix of the key, which needs no change of stored documents. Where the initial value of a member meets a test, the condition also
+/// accepts that the member is missing.
+/// <para>
+/// The client learns from a few samples whether a converter keeps the order, so an irregular converter can mislead it. The spelling of a
+/// condition is part of the name of its index, and must stay the same in later versions.
+/// </para>
+/// </remarks>
 internal sealed record QueryExpressions(Type Class, DocumentJson Json)
 {
     public ClassScope Scope { get; } = new(Class, Json);

@@ -9,7 +9,7 @@ internal sealed record CensusFinished : ShardEffect;
 
 /// <summary>
 /// Finds out when a primary has everything that any member had after this node started and the ring last changed. Until then, its disk
-/// may lack its own sales, and members with an older ring may still take stock (docs/design.md#0037).
+/// may lack its own sales, and members with an older ring may still take stock (see <c>Escrow</c>).
 /// </summary>
 /// <remarks>After its first census, a primary without limits takes another one only if a part asks for it.</remarks>
 internal sealed class Census(ShardContext shard, HostedReplicas replicas) : ShardPart

@@ -10,6 +10,10 @@ namespace GossipCluster.Core.Shards.AntiEntropy;
 /// <remarks>
 /// A limited number of replicas is handed off at a time; the next one starts when one is empty. Those that get stuck are later delivered
 /// like hints.
+/// <para>
+/// A node that has left the ring accepts no more copies. So once it reports that it is empty, an operator can stop it. A new primary
+/// fetches from all nodes that have data of its partition at once, and can receive the first piece several times.
+/// </para>
 /// </remarks>
 internal sealed class Handoff(ShardContext shard, HostedReplicas replicas) : ShardPart
 {

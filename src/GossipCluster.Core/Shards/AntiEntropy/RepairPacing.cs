@@ -5,7 +5,10 @@ using GossipCluster.Core.Shards.Replication;
 namespace GossipCluster.Core.Shards.AntiEntropy;
 
 /// <summary>Keeps a shard within its share of the <see cref="RepairBudget"/>, and within its memory: a replica waits for room.</summary>
-/// <remarks>All peers would answer a replica with the same parts. So while one of them sends a long sync, the others wait.</remarks>
+/// <remarks>
+/// All peers would answer a replica with the same parts. So while one of them sends a long sync, the others wait. A sync for which a client
+/// request waits (a <i>pull</i>) ignores the budget for a second.
+/// </remarks>
 internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
 {
     /// <summary>How long a client waits for a pull.</summary>

@@ -19,7 +19,8 @@ internal interface ISyncEffects
 ///   period --> survey the shards --> one summary with each peer that is due --> equal: confirm
 ///                                                                           `-> different: queue a sync
 /// </code>
-/// All state comes from the surveys, so a new schedule can replace this one at any time (docs/design.md#0056).
+/// All state comes from the surveys, so a new schedule can replace this one at any time (docs/design.md#anti-entropy).
+/// <para>A new primary skips the summary, because only a completed sync makes it up to date.</para>
 /// </remarks>
 internal sealed class SyncSchedule
 {

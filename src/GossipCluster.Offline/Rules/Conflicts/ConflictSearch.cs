@@ -3,7 +3,11 @@ using GossipCluster.Offline.Protocol;
 
 namespace GossipCluster.Offline.Rules.Conflicts;
 
-/// <summary>Finds the refused changes that handlers of some classes can resolve (docs/design.md#0097).</summary>
+/// <summary>Finds the refused changes that handlers of some classes can resolve (docs/design.md#offline-devices).</summary>
+/// <remarks>
+/// The result of a handler becomes a repeat, in the same write of the file that removes the refused changes. A conflict takes another round
+/// trip, and can occur again. Until the device syncs again, only its file has the refused work.
+/// </remarks>
 internal sealed class ConflictSearch(StoredBucket stored, Predicate<Step> hasHandler)
 {
     // The new change also has the results of the handlers, their guards and its identities.

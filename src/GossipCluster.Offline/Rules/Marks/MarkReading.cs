@@ -20,7 +20,7 @@ internal enum Verdict
     Displaced,
 }
 
-/// <summary>Finds the changes of a file in a mark (docs/design.md#0096).</summary>
+/// <summary>Finds the changes of a file in a mark (see <c>MarkEditor</c>).</summary>
 /// <remarks>Each change names the one before it, so a known id proves all earlier changes of its run.</remarks>
 internal sealed class MarkReading
 {

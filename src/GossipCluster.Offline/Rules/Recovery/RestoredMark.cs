@@ -4,7 +4,7 @@ using GossipCluster.Offline.Rules.Marks;
 
 namespace GossipCluster.Offline.Rules.Recovery;
 
-/// <summary>Compares all changes of the file with the mark of a restored cluster (docs/design.md#0095).</summary>
+/// <summary>Compares all changes of the file with the mark of a restored cluster (docs/design.md#offline-devices).</summary>
 /// <remarks>The backup can be from any earlier era, so the mark can also have other outcomes than the device knows.</remarks>
 internal sealed class RestoredMark
 {

@@ -4,7 +4,9 @@ using GossipCluster.Simulation.Tests.Decisions;
 
 namespace GossipCluster.Simulation.Tests.Devices;
 
-/// <summary>What offline copies promise (docs/design.md#0081), and the situations that runs must reach to put it to the test.</summary>
+/// <summary>
+/// What offline copies promise (docs/design.md#offline-devices), and the situations that runs must reach to put it to the test.
+/// </summary>
 internal static class OfflinePromises
 {
     public static readonly Promise AppliedOnce = Always("a change takes effect at most once");

@@ -4,7 +4,7 @@ using static GossipCluster.Simulation.Tests.Devices.OfflinePromises;
 
 namespace GossipCluster.Simulation.Tests.Devices;
 
-/// <summary>The real rules of devices against the real shards, in random runs (docs/design.md#0081).</summary>
+/// <summary>The real rules of devices against the real shards, in random runs (docs/design.md#offline-devices).</summary>
 public sealed class OfflineTests
 {
     private static readonly Dictionary<OfflineMutant, (Promise Broken, int Seed)> Known = new()

@@ -2,7 +2,7 @@ using GossipCluster.Simulation.Tests.Checks;
 
 namespace GossipCluster.Simulation.Tests.Devices.Fleets;
 
-/// <summary>What selections and recovery promise (docs/design.md#0093 to 0096), and the situations that runs must reach.</summary>
+/// <summary>What selections and recovery promise, and the situations that runs must reach.</summary>
 internal static class FleetPromises
 {
     public static readonly Promise NothingForeign = Of("no reply has a foreign document or tag");
