@@ -1,11 +1,6 @@
-using System.Text.Json.Nodes;
 using GossipCluster.Client;
-using GossipCluster.Client.Differences;
-using GossipCluster.Json;
-using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
-using GossipCluster.Offline.Sync;
 using GossipCluster.Offline.Writes;
 
 namespace GossipCluster.Offline;

@@ -28,6 +28,9 @@ public sealed class Link() : DelegatingHandler(new SocketsHttpHandler { UseProxy
             Content = new StringContent("""{"title":"unsupported-version","status":400}""", null, "application/problem+json"),
         };
 
+    /// <summary>A <see cref="Proxy"/> that imitates a server of version 0.6.</summary>
+    public static HttpResponseMessage? RefuseVersion3(JsonObject request) => (int?)request["version"] == 3 ? RefuseVersion2(request) : null;
+
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         if (Before is { } before) await before();

@@ -9,7 +9,7 @@ internal sealed class Sales(IGossipCluster store, Carts carts)
     public const string BucketType = "shop";
     public const string Bucket = "main";
 
-    private readonly DocumentType _documents = new DocumentType(store, BucketType).With(ShopJson.Default);
+    private readonly DocumentType _documents = new DocumentType(store, BucketType).With(ShopJson.Default).WithWholeRecords();
 
     private DocumentQuery<Order> NewestOrders => _documents.Query<Order>(Bucket).OrderByDescending(order => order.Placed);
 

@@ -30,7 +30,9 @@ internal static class Headquarters
         builder.Services.AddWebEncoders().AddAuthorization();
 
         await using var app = builder.Build();
-        var documents = new DocumentType(app.Services.GetRequiredService<IGossipCluster>(), BucketType).With(TillsJson.Default);
+        var documents = new DocumentType(app.Services.GetRequiredService<IGossipCluster>(), BucketType)
+            .With(TillsJson.Default)
+            .WithWholeRecords();
 
         var endpoint = new OfflineEndpointOptions { Documents = type => type.With(TillsJson.Default), OnFailedChange = NoteAsync };
         app.MapGossipOffline("/sync", BucketType, AccessOf, endpoint).RequireAuthorization();

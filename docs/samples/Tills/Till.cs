@@ -20,6 +20,7 @@ internal sealed class Till(string shop, OfflineCopy copy)
         {
             DeviceName = name,
             JsonContext = TillsJson.Default,
+            KeepsRecordsWhole = true,
             RetryDelayMax = TimeSpan.FromSeconds(1),
 
             // A real till creates 32 random bytes, and keeps them in the key store of its operating system.

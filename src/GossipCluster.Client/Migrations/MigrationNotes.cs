@@ -19,8 +19,7 @@ internal sealed class MigrationNotes(IGossipCluster client, string bucketType, s
         {
             (await SendAsync(json.ToJsonString(), cancel)).Dispose();
         }
-        catch (Exception refused) when (refused is NotSupportedException or GossipClusterException
-            { Title: "not-atomic" or Problem.OlderNodes } or GossipClusterException { Status: HttpStatusCode.NotFound })
+        catch (Exception refused) when (HasNoList(refused))
         {
             // The listing of the keys reports a missing bucket type.
         }
@@ -31,6 +30,11 @@ internal sealed class MigrationNotes(IGossipCluster client, string bucketType, s
         using var response = await SendAsync(json: string.Empty, cancel);
         return ReplyJson.MigrationsIn(JsonElement.Parse(await response.Content.ReadAsByteArrayAsync(cancel)));
     }
+
+    private static bool HasNoList(Exception refused) => refused
+        is NotSupportedException
+        or GossipClusterException { Title: "not-atomic" or Problem.OlderNodes }
+        or GossipClusterException { Status: HttpStatusCode.NotFound };
 
     private Task<HttpResponseMessage> SendAsync(string json, CancellationToken cancel) => client.SyncDeviceAsync(
         new DeviceSync { BucketType = bucketType, Bucket = bucket, User = string.Empty, Json = json, Route = Route }, cancel);

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Documents.Atomic;
 using GossipCluster.Documents.Data;

@@ -1,9 +1,6 @@
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
-using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
-using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Documents.Devices;
 

@@ -69,7 +69,8 @@ internal static class DeviceWire
         .Or(What, 7, AsOperation(ThirdSync), operation => operation is SyncDevice { Version: > 2 })
         .Where(operation => operation.Complaint is null, "a valid operation for devices");
 
-    private static Form<OnDevices> AsOperation(Form<SyncDevice> form) => form.As<OnDevices>(sync => sync, operation => (SyncDevice)operation);
+    private static Form<OnDevices> AsOperation(Form<SyncDevice> form) =>
+        form.As<OnDevices>(sync => sync, operation => (SyncDevice)operation);
 
     private static Form<SyncDevice> SecondSyncWith(Form<DeviceChange> change) => Fields(
         SyncWith(change), Count, DeviceAccess.Form, History.Form, Fixed64, Fixed64, ListOf(Fixed64, DeviceLimits.HaveMax),

@@ -1,11 +1,9 @@
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
 using GossipCluster.Core.Wire;
-using GossipCluster.Documents.Data;
 using GossipCluster.Json.Devices;
 
 namespace GossipCluster.Documents.Devices;

@@ -1,7 +1,5 @@
-using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Slicing;
-using GossipCluster.Documents.Data;
 
 namespace GossipCluster.Documents.Devices;
 

@@ -66,7 +66,8 @@ internal sealed partial class FailureReports(
         try
         {
             var mark = request.Mark ?? default;
-            var reported = new ReportedWork(sender.Bucket, sender.UserName, request.Device, mark, request.Era ?? default, sent.Error, text, work);
+            var era = request.Era ?? default;
+            var reported = new ReportedWork(sender.Bucket, sender.UserName, request.Device, mark, era, sent.Error, text, work);
             return new FailedWork(reported, documents);
         }
         catch (Exception malformed) when (malformed is JsonException or ArgumentException)

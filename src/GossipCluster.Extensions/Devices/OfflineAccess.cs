@@ -101,7 +101,7 @@ public sealed class OfflineAccess
             cancel.ThrowIfCancellationRequested();
             try
             {
-                var refusal = change.Operations is { } operations ? await RefusalOfAsync(request.Device, request.Extended, operations) : null;
+                var refusal = change.Operations is { } json ? await RefusalOfAsync(request.Device, request.Extended, json) : null;
                 changes.Add(refusal is null ? change : change with { Operations = null, Refuse = refusal });
             }
             catch (Exception) when (changes.Count > 0 && !cancel.IsCancellationRequested)

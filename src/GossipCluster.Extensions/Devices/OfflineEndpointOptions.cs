@@ -18,7 +18,7 @@ public sealed class OfflineEndpointOptions
     /// <value>Default: the application's service.</value>
     public IGossipCluster? Store { get; init; }
 
-    /// <summary>Says how classes are stored, for selections and conflicts, as in <c>documents => documents.With(ShopJson.Default)</c>.</summary>
+    /// <summary>Says how your classes are stored, as in <c>documents => documents.With(ShopJson.Default)</c>.</summary>
     /// <value>Default: as a <see cref="DocumentType"/> stores them.</value>
     public Func<DocumentType, DocumentType>? Documents { get; init; }
 

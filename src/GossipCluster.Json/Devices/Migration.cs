@@ -11,6 +11,9 @@ internal sealed record Migration(string Member, long To, string Prefix = "")
 {
     public bool Covers(string key) => key.StartsWith(Prefix, StringComparison.Ordinal);
 
+    public bool LiesBetween(string key, JsonObject earlier, JsonObject later) =>
+        Covers(key) && VersionOf(earlier, Member) < To && To <= VersionOf(later, Member);
+
     /// <summary>A version that is missing, or no integer, is 0. A class reads its name in any case.</summary>
     public static long VersionOf(JsonObject document, string member)
     {

@@ -63,8 +63,7 @@ internal sealed record SentChange(
 
     public bool IsExtended => Steps.Any(step => step.IsExtended);
 
-    public SentChange Refused(Refusal refusal) =>
-        this with { Steps = [], Needs = [], Refusal = refusal, Repeats = null, Replaces = [], Versions = [], Identities = null, Creates = null };
+    public SentChange Refused(Refusal refusal) => new(Run, Start, Number, Steps: [], Needs: [], refusal) { Id = Id, After = After };
 }
 
 /// <summary>The first change of a line of repeats. It has the number 0 if another change may have taken its place in the run.</summary>

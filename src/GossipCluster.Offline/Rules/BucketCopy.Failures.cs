@@ -23,7 +23,8 @@ internal sealed partial class BucketCopy
         if (!_outbox.Failed.TryGetValue(id, out var failed)) return null;
         if (LacksBase(failed)) throw Refusal.LacksBase.ToException();
 
-        if (failed is { Refusal.Error: Refusal.Repeated, Replaces: not null } && State.SendsReports) throw Refusal.PartlyRepeated.ToException();
+        if (failed is { Refusal.Error: Refusal.Repeated, Replaces: not null } && State.SendsReports)
+            throw Refusal.PartlyRepeated.ToException();
 
         var repeat = Draft(failed.Steps, now, [failed]);
         if (failed.Refusal?.Error == Refusal.Repeated)

@@ -14,7 +14,9 @@ internal sealed partial class BucketCopy
     /// <summary>An older version would drop checks that the changes rely on.</summary>
     public int NeededVersion => State switch { { NeedsVersion3: true } => 3, { NeedsVersion2: true } => 2, _ => 1 };
 
-    private int Version => Math.Min(_serverVersion, _rules switch { { OffersVersion2: false } => 1, { OffersVersion3: false } => 2, _ => 3 });
+    private int OwnVersion => _rules switch { { OffersVersion2: false } => 1, { OffersVersion3: false } => 2, _ => NewestVersion };
+
+    private int Version => Math.Min(_serverVersion, OwnVersion);
 
     public void OfferExtendedSteps() => _fallsBack = false;
 

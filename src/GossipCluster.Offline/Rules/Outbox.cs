@@ -25,7 +25,8 @@ internal sealed class Outbox
     public IReadOnlyDictionary<string, DocumentView> Views => _views;
 
     public Change? Find(long id) =>
-        _waiting.GetValueOrDefault(id) ?? _applied.GetValueOrDefault(id) ?? _failed.GetValueOrDefault(id) ?? _resolved.GetValueOrDefault(id);
+        _waiting.GetValueOrDefault(id) ?? _applied.GetValueOrDefault(id) ?? _failed.GetValueOrDefault(id)
+        ?? _resolved.GetValueOrDefault(id);
 
     /// <summary>The waiting and failed changes that need a change.</summary>
     public IEnumerable<Change> Needing(long id) => _needs.GetViewBetween((id, 0), (id, long.MaxValue)).Select(need => Find(need.By)!);
@@ -36,10 +37,10 @@ internal sealed class Outbox
     /// <summary>Adds, replaces or (with null) removes a change. A replacement never shows more steps than the old change.</summary>
     public void Store(long id, Change? change)
     {
-        if (_waiting.Remove(id, out var old) || _applied.Remove(id, out old) || _failed.Remove(id, out old) || _resolved.Remove(id, out old))
-            Strike(old, change);
-        else if (change is { HasFailed: false })
-            Show(change);
+        var old = Find(id);
+        foreach (var changes in (ReadOnlySpan<SortedDictionary<long, Change>>)[_waiting, _applied, _failed, _resolved]) changes.Remove(id);
+        if (old is not null) Strike(old, change);
+        else if (change is { HasFailed: false }) Show(change);
 
         foreach (var needed in old?.Needs() ?? []) _needs.Remove((needed, id));
         if (change is null) return;

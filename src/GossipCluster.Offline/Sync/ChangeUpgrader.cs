@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using GossipCluster.Json.Devices;
-using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
 using GossipCluster.Offline.Rules.Migrations;
@@ -90,12 +89,9 @@ internal sealed class ChangeUpgrader(string bucket, GuardedCopy copy)
 
     private List<DocumentUpgrade> Between(string key, JsonObject start, JsonObject present) =>
     [
-        .. from upgrade in _upgrades.Values
-        let migration = upgrade.Migration
-        where migration.Covers(key)
-        where Migration.VersionOf(start, migration.Member) < migration.To && migration.To <= Migration.VersionOf(present, migration.Member)
-        orderby migration.To, upgrade.Class.FullName
-        select upgrade,
+        .. _upgrades.Values.Where(upgrade => upgrade.Migration.LiesBetween(key, start, present))
+            .OrderBy(upgrade => upgrade.Migration.To)
+            .ThenBy(upgrade => upgrade.Class.FullName, StringComparer.Ordinal),
     ];
 
     private sealed record Migrated(string Key, JsonObject? Start, JsonObject Present);

@@ -92,7 +92,8 @@ internal sealed class SyncRound(GuardedCopy copy, SyncExchange exchange, TimePro
         if (lacked == Offer.Version && !copy.Use(rules => rules.FallBackToOlderVersion()))
         {
             var release = copy.Use(rules => rules.NeededVersion) > 2 ? "0.7" : "0.6";
-            throw failure.Saying($"This file has synced with version {release}, and waits until the server has that again. {failure.Sentence}");
+            var cause = $"This file has synced with version {release}, and waits until the server has that again.";
+            throw failure.Saying($"{cause} {failure.Sentence}");
         }
         if (lacked == Offer.ExtendedSteps && !copy.Use(rules => rules.FallBack()))
             _uploadError = failure.Saying($"A decimal increment waits until the server takes extended steps. {failure.Sentence}");

@@ -34,9 +34,11 @@ internal sealed record DocumentUpgrade(
         }
 
         // The callback may compute a member from several others. Without a guard, it could undo what somebody has done to one of them.
-        Step[] StepsBetween(string key, JsonObject before, JsonObject after) => TypedWrite
-            .Edit<T>(bucket, key, initial: null, _ => json.Read<T>(ElementOf(after), $"{bucket}/{key}"), EditMode.Merge, json, guardsValues: true)
-            .FitTo(before);
+        Step[] StepsBetween(string key, JsonObject before, JsonObject after)
+        {
+            var result = json.Read<T>(ElementOf(after), $"{bucket}/{key}");
+            return TypedWrite.Edit<T>(bucket, key, initial: null, _ => result, EditMode.Merge, json, guardsValues: true).FitTo(before);
+        }
     }
 
     private static JsonElement ElementOf(JsonObject document) => JsonElement.Parse(document.ToJsonString());

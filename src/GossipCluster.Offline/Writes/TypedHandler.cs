@@ -4,7 +4,6 @@ using GossipCluster.Client;
 using GossipCluster.Client.Differences;
 using GossipCluster.Json;
 using GossipCluster.Offline.Protocol;
-using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
 using GossipCluster.Offline.Sync;
 

@@ -138,7 +138,7 @@ internal sealed record TypedWrite(string Key, Func<JsonObject?, Step[]> FitTo, D
     public TypedWrite Recreating() =>
         this with { FitTo = shown => [.. (FitToAny ?? FitTo)(shown).Select(step => step with { Recreates = true })] };
 
-    /// <summary>A stored default can be the mark by which a class knows that it has converted a document, or hide what a setter does.</summary>
+    /// <summary>A stored default can tell a class that it has converted a document, or hide what a setter does.</summary>
     private static IReadOnlyDictionary<string, JsonNode?> ConstantsOf(Type type, DocumentJson json) =>
         json.ClassOf(type) is var stored && (stored.MayConvertOnRead || Array.Exists(stored.Members, member => member.HasSetterLogic))
             ? ReadOnlyDictionary<string, JsonNode?>.Empty

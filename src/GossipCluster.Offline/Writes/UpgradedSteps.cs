@@ -2,10 +2,8 @@ using System.Collections.ObjectModel;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Json;
-using GossipCluster.Json.Devices;
 using GossipCluster.Json.Edits;
 using GossipCluster.Offline.Protocol;
-using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
 
 namespace GossipCluster.Offline.Writes;
@@ -32,8 +30,8 @@ internal sealed record UpgradedSteps(JsonObject Start, List<Step> Steps)
         var newMine = Migrate(key, mine, upgrades).Document;
         var touched = Changed(start, newStart).Union(Changed(mine, newMine), StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
         var replaces = old.Exists(ReplacesDocument);
-        if (old.Exists(step => step is { Class: null, OnlyDefaults: false } && PartsOf(step).Any(part => IsCondition(part) && IsTouched(part))))
-            return null;
+        var ownParts = old.Where(step => step is { Class: null, OnlyDefaults: false }).SelectMany(PartsOf);
+        if (ownParts.Any(part => IsCondition(part) && IsTouched(part))) return null;
 
         var name = old.Select(step => step.Class).FirstOrDefault(found => found is not null);
         var computed = last.StepsBetween(key, newStart, newMine).Select(step => step with { Class = step.OnlyDefaults ? null : name });
@@ -70,9 +68,10 @@ internal sealed record UpgradedSteps(JsonObject Start, List<Step> Steps)
     private static IReadOnlyList<EditStep> PartsOf(Step step) => step.Kind == StepKind.Edit ? step.ParseEdit().Steps : [];
 
     private static bool ReplacesDocument(Step step) =>
-        step.Kind is StepKind.Create or StepKind.Put or StepKind.Delete || PartsOf(step).Any(part => part is { IsWrite: true, Pointer: [] });
+        step.Kind is StepKind.Create or StepKind.Put or StepKind.Delete
+        || PartsOf(step).Any(part => part is { IsWrite: true, Pointer: [] });
 
-    /// <summary>A condition of the application is about the old form, and only the application knows what it means in the new one.</summary>
+    /// <summary>A condition of the application is about the old form. Nobody else knows what it means in the new one.</summary>
     private static bool IsCondition(EditStep part) => part.IsGuard || part.AtLeast is not null;
 
     private static Step[] Only(Step step, Func<EditStep, bool> isKept, JsonObject shown)

@@ -9,7 +9,7 @@ public sealed class ProtocolTests : EndpointTest
     private readonly Dictionary<string, string> _marks = [];
 
     [Theory]
-    [InlineData("offline-protocol.md", 11)]
+    [InlineData("offline-protocol.md", 13)]
     [InlineData("released-1.txt", 16)]
     [InlineData("released-2.txt", 10)]
     public async Task Each_request_gets_the_reply_that_is_written(string file, int requestCount)
@@ -46,6 +46,32 @@ public sealed class ProtocolTests : EndpointTest
     }
 
     [Theory]
+    [InlineData("device", "'migrations':1")]
+    [InlineData("device", "'open':[]")]
+    [InlineData("start", "'replaces':[]")]
+    [InlineData("start", "'versions':[{'key':'tea','member':'version','from':-1}]")]
+    public async Task Version_2_refuses_the_members_of_version_3(string beside, string member)
+    {
+        await MapAsync();
+
+        Assert.Equal("400 bad-sync", await UploadWithAsync(version: 2, beside, member));
+        Assert.Equal("200", await UploadWithAsync(version: 3, beside, member));
+    }
+
+    [Theory]
+    [InlineData("device", "'migrations':-1")]
+    [InlineData("device", "'open':[null]")]
+    [InlineData("start", "'replaces':['00000000000000aa']")]
+    [InlineData("start", "'versions':[null]")]
+    [InlineData("start", "'versions':[{'key':'tea'}]")]
+    public async Task A_malformed_member_of_version_3_is_refused(string beside, string member)
+    {
+        await MapAsync();
+
+        Assert.Equal("400 bad-sync", await UploadWithAsync(version: 3, beside, member));
+    }
+
+    [Theory]
     [InlineData("'identities':{'tea':'AB'}")]
     [InlineData("'identities':{'tea':null}")]
     [InlineData(@"'identities':{'\ud800':'000000ab'}")]
@@ -77,7 +103,7 @@ public sealed class ProtocolTests : EndpointTest
     {
         (JsonObject one, JsonObject other) => one.Select(member => member.Key)
             .Union(["outcomes", "runs", "refused", "ranges", "sums", "documents", "gone", "too_large"])
-            .Union(["era", "origin", "head", "recent", "identity", "kept"])
+            .Union(["era", "origin", "head", "recent", "identity", "kept", "migrations", "resolved"])
             .All(name => name == "value" ? one[name]!.ToJsonString() == other[name]?.ToJsonString() : Matches(one[name], other[name])),
         (JsonArray one, JsonArray other) => one.Count == other.Count && one.Zip(other, Matches).All(isSame => isSame),
         (JsonValue one, JsonValue other) when one.ToString() == "…" => other.GetValue<string>().Length > 0,

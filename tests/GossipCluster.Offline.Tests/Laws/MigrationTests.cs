@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Extensions;
 
@@ -103,7 +102,7 @@ public sealed class MigrationTests : DeviceTest
         await shop.SyncAsync(Cancel);
         Assert.Equal("guard-failed", Assert.Single(shop.FailedChanges()).Error);
 
-        shop.OnConflict<NewJob>(conflict => conflict.Merged with { Notes = $"{conflict.Start.Notes}, {conflict.Present.Notes}, {conflict.Mine.Notes}" });
+        shop.OnConflict<NewJob>(one => one.Merged with { Notes = $"{one.Start.Notes}, {one.Present.Notes}, {one.Mine.Notes}" });
         await shop.SyncAsync(Cancel);
 
         Assert.Equal("CALL FIRST, DOG, GAS LEAK", (await ReadAsync()).Notes);
@@ -161,7 +160,7 @@ public sealed class MigrationTests : DeviceTest
     [Fact]
     public async Task A_device_uses_version_2_only_until_it_has_heard_of_a_migration()
     {
-        Link.Proxy = RefuseVersion3;
+        Link.Proxy = Link.RefuseVersion3;
         var shop = await LaptopAsync();
         await AddHoursAsync(shop, 2);
         await shop.SyncAsync(Cancel);
@@ -169,19 +168,18 @@ public sealed class MigrationTests : DeviceTest
         await MigrateAsync();
         await shop.SyncAsync(Cancel);
 
-        Link.Proxy = RefuseVersion3;
+        Link.Proxy = Link.RefuseVersion3;
         var failure = await FailingSyncAsync(shop);
 
         Assert.Equal(180, (await ReadAsync()).Minutes);
         Assert.Contains("has synced with version 0.7", failure.Message, StringComparison.Ordinal);
-
-        static HttpResponseMessage? RefuseVersion3(JsonObject request) => (int?)request["version"] == 3 ? Link.RefuseVersion2(request) : null;
     }
 
     [Fact]
     public async Task A_bucket_refuses_more_migrations_than_it_can_list()
     {
-        for (var to = 1; to <= 256; to++) await Cluster.MigrateAsync<NewJob>("shop", job => job.Version, to - 1, to, job => job, cancel: Cancel);
+        for (var to = 1; to <= 256; to++)
+            await Cluster.MigrateAsync<NewJob>("shop", job => job.Version, to - 1, to, job => job, cancel: Cancel);
 
         var refused = await Assert.ThrowsAsync<GossipClusterException>(
             () => Cluster.MigrateAsync<NewJob>("shop", job => job.Version, 256, 257, job => job, cancel: Cancel));

@@ -43,7 +43,8 @@ public sealed class ResolutionTests : DeviceTest
         await FailAsync(job => job with { Hours = job.Hours + 2, Notes = "gas leak" }, job => job with { Notes = "dog" });
         var shown = (await Work.ReadAsync<Visit>("job/1", Cancel))!;
 
-        await Work.ResolveAsync<Visit>(OfflineAccess.Write, one => one.Merged with { Notes = $"{one.Present.Notes} + {one.Mine.Notes}" }, Cancel);
+        await Work.ResolveAsync<Visit>(
+            OfflineAccess.Write, one => one.Merged with { Notes = $"{one.Present.Notes} + {one.Mine.Notes}" }, Cancel);
 
         Assert.Equal("ann, 1, call, 1:False", Show(shown.Start!));
         Assert.Equal("ann, 3, gas leak, 1:False", Show(shown.Mine));
@@ -127,7 +128,8 @@ public sealed class ResolutionTests : DeviceTest
         Visit Resolve(OfflineConflict<Visit> conflict)
         {
             seen.Add(conflict.Present.Hours);
-            if (seen.Count == 1) Task.Run(() => Cluster.IncrementAsync<Visit>("shop", "job/1", job => job.Hours, 1, cancel: Cancel)).Wait(Cancel);
+            if (seen.Count == 1)
+                Task.Run(() => Cluster.IncrementAsync<Visit>("shop", "job/1", job => job.Hours, 1, cancel: Cancel)).Wait(Cancel);
             return conflict.Merged with { Notes = FormattableString.Invariant($"{conflict.Present.Hours}") };
         }
     }
@@ -198,7 +200,7 @@ public sealed class ResolutionTests : DeviceTest
     [Fact]
     public async Task A_device_of_version_2_reports_no_work()
     {
-        Link.Proxy = request => (int?)request["version"] == 3 ? Link.RefuseVersion2(request) : null;
+        Link.Proxy = Link.RefuseVersion3;
 
         await FailAsync(job => job with { Hours = 3 });
 

@@ -7,7 +7,8 @@ namespace GossipCluster.Offline.Tests.Laws;
 /// <param name="openDevice">Opens a new device for <see cref="Atomic"/>.</param>
 /// <param name="office">The endpoint of those devices.</param>
 /// <param name="cancel">Ends the test.</param>
-internal sealed class Stage(IGossipCluster store, Func<OfflineOptions, Task<OfflineCopy>> openDevice, Office office, CancellationToken cancel)
+internal sealed class Stage(
+    IGossipCluster store, Func<OfflineOptions, Task<OfflineCopy>> openDevice, Office office, CancellationToken cancel)
 {
     public const string Plain = "documents";
     public const string Atomic = "shops";

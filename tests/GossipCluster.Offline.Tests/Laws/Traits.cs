@@ -202,11 +202,14 @@ internal static class Traits
             "set", "public HashSet<int> Codes { get; SET; } = [1];", "h.Codes.Order()",
             Run("h.Codes.Add(v % 4);", "Append(x => h.Codes, v % 4)"), Run("h.Codes.Remove(v % 4); h.Codes.Add(v);")),
         new(
-            "cards", "public List<Card> Open { get; SET; } = []; public List<Card> Done { get; SET; } = [];", "h.Open, h.Done",
+            "cards", "public List<Card> Open { get; SET; } = []; public List<Card> Done { get; SET; } = [];",
+
+            // Two sides that add to an empty list may get either order.
+            "h.Open.OrderBy(card => card.Id), h.Done",
             Run("h.Open.Add(new() { Id = v, Size = 1 }); «h.Open[^1].Photo = Word(v);»"),
             Run("if (h.Open.Count > 0) { h.Done.Add(h.Open[0]); h.Open.RemoveAt(0); }"),
             Run("if (h.Open.Count > 0) h.Open[0].Size = v;"),
-            Run("if (h.Done.Count * h.Open.Count > 0) { h.Open.Insert(0, h.Done[^1]); h.Open[0].Size++; h.Done.RemoveAt(h.Done.Count - 1); }"))
+            Run("if (h.Done.Count > 0) { h.Open.Insert(0, h.Done[0]); h.Open[0].Size++; h.Done.RemoveAt(0); }"))
         {
             Merges = true,
         },

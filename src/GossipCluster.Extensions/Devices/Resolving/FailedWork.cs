@@ -65,13 +65,14 @@ public sealed class FailedWork
         where T : class
     {
         KeyPrefixAttribute.RequireFor(typeof(T), key);
-        var reported = _reported.Find(one => one.Key == key) ?? throw new ArgumentException($"The change does not write '{key}'.", nameof(key));
+        var reported = _reported.Find(one => one.Key == key)
+            ?? throw new ArgumentException($"The change does not write '{key}'.", nameof(key));
         var draft = await BeginAsync(cancel);
         var document = await WithPresentAsync(reported, cancel);
         return ResolutionDraft.IsOf<T>(document) ? draft.Show<T>(document) : null;
     }
 
-    /// <summary>Stores the result of a callback in each existing document of a class, together with the other writes of the change.</summary>
+    /// <summary>Stores the result of a callback in each existing document of a class, with the other writes of the change.</summary>
     /// <param name="access">What the change may write. Its rules get the device's steps, and its selections limit the documents.</param>
     /// <param name="resolve">Returns the document as it shall be. It runs again if the document changes meanwhile.</param>
     /// <param name="cancel">Stops waiting.</param>
@@ -97,7 +98,7 @@ public sealed class FailedWork
 
     /// <summary>Gives the change up, so that nobody applies it later. Returns false if it was resolved or repeated before.</summary>
     public Task<bool> DropAsync(CancellationToken cancel = default) =>
-        SendAsync(new ResolutionDraft(_work, migrations: [], _documents.Parts().Json).ToRequest(), cancel);
+        SendAsync(TextOf(new ResolutionDraft(_work, migrations: [], _documents.Parts().Json).ToRequest()), cancel);
 
     private async Task<bool> WriteAsync(OfflineAccess access, Action<ResolutionDraft, ReportedDocument> add, CancellationToken cancel)
     {
@@ -113,11 +114,10 @@ public sealed class FailedWork
             var draft = await BeginAsync(cancel);
             foreach (var reported in _reported) add(draft, await WithPresentAsync(reported, cancel));
 
-            var request = draft.ToRequest() with { Access = selections.Json };
-            var text = TextOf(request);
+            var text = TextOf(draft.ToRequest() with { Access = selections.Json });
             try
             {
-                return await SendAsync(request, cancel);
+                return await SendAsync(text, cancel);
             }
             catch (GossipClusterException refused)
                 when (refused.Title is EditRefusal.GuardFailed or SyncError.Migrated && text != lastRequest && attempt < AttemptsMax)
@@ -141,10 +141,10 @@ public sealed class FailedWork
         return reported with { Present = read.Exists ? JsonObject.Create(read.Value) : null };
     }
 
-    private async Task<bool> SendAsync(SentResolution request, CancellationToken cancel)
+    private async Task<bool> SendAsync(string json, CancellationToken cancel)
     {
         var (client, type, _) = _documents.Parts();
-        var sync = new DeviceSync { BucketType = type, Bucket = Bucket, User = UserName, Json = TextOf(request), Route = "resolutions" };
+        var sync = new DeviceSync { BucketType = type, Bucket = Bucket, User = UserName, Json = json, Route = "resolutions" };
         try
         {
             (await client.SyncDeviceAsync(sync, cancel)).Dispose();

@@ -75,7 +75,8 @@ internal sealed record ReportedDocument(string Key, IReadOnlyList<JsonObject> Op
     private static JsonObject WithoutValueGuards(JsonObject edit, bool isBeforePut)
     {
         var steps = new ParsedEdit(edit).Steps;
-        var assigned = steps.Where(step => step is { Kind: EditKind.Set, Pointer: not [] }).ToLookup(step => step.Pointer, StringComparer.Ordinal);
+        var assigned = steps.Where(step => step is { Kind: EditKind.Set, Pointer: not [] })
+            .ToLookup(step => step.Pointer, StringComparer.Ordinal);
         return EditStep.JsonOf(steps.Where(step => step.Kind is not (EditKind.Expect or EditKind.ExpectMissing) || !IsOverruled(step)));
 
         bool IsOverruled(EditStep guard) => guard.Pointer is []

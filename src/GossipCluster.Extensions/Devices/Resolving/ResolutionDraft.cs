@@ -26,16 +26,18 @@ internal sealed class ResolutionDraft(ReportedWork work, IReadOnlyList<Migration
     /// <exception cref="JsonException">The work is damaged.</exception>
     public static List<ReportedDocument> DocumentsOf(ReportedWork work)
     {
-        var operations = (JsonNode.Parse(work.Operations) as JsonArray ?? throw new JsonException("It has no operations.")).OfType<JsonObject>();
-        return
-        [
-            .. from operation in operations
-            group operation by operation["key"]?.ToString() ?? throw new JsonException("An operation has no key.") into ofKey
-            let start = work.Work.Starts.GetValueOrDefault(ofKey.Key) is { } text ? ObjectOf(text) : null
-            select new ReportedDocument(ofKey.Key, [.. ofKey], start, Present: null),
-        ];
+        var operations = JsonNode.Parse(work.Operations) as JsonArray ?? throw new JsonException("It has no operations.");
+        return [.. operations.OfType<JsonObject>().GroupBy(KeyOf, StringComparer.Ordinal).Select(DocumentOf)];
 
-        static JsonObject ObjectOf(string text) => JsonNode.Parse(text) as JsonObject ?? throw new JsonException("A document is no object.");
+        ReportedDocument DocumentOf(IGrouping<string, JsonObject> ofKey)
+        {
+            var start = work.Work.Starts.GetValueOrDefault(ofKey.Key) is { } text ? ObjectOf(text) : null;
+            return new ReportedDocument(ofKey.Key, [.. ofKey], start, Present: null);
+        }
+
+        static string KeyOf(JsonObject operation) => operation["key"]?.ToString() ?? throw new JsonException("An operation has no key.");
+
+        static JsonObject ObjectOf(string text) => JsonNode.Parse(text) as JsonObject ?? throw new JsonException("A start is no object.");
     }
 
     /// <summary>True if a class can show a document of the change.</summary>
@@ -44,7 +46,11 @@ internal sealed class ResolutionDraft(ReportedWork work, IReadOnlyList<Migration
         && document.Key.StartsWith(KeyPrefixAttribute.Of(typeof(T)) ?? string.Empty, StringComparison.Ordinal);
 
     public OfflineConflict<T> Show<T>(ReportedDocument document)
-        where T : class => ConflictOf(document, Read<T>(document, document.Present!), Merge<T>(document)?.Document is { } merged ? Read<T>(document, merged) : null);
+        where T : class
+    {
+        var merged = Merge<T>(document) is { } merge ? Read<T>(document, merge.Document) : null;
+        return ConflictOf(document, Read<T>(document, document.Present!), merged);
+    }
 
     /// <summary>Takes the operations as they are, with their guards.</summary>
     /// <exception cref="GossipClusterException">They could land in somebody else's object.</exception>
@@ -61,18 +67,20 @@ internal sealed class ResolutionDraft(ReportedWork work, IReadOnlyList<Migration
         _versions.AddRange(document.RangesOfRepeat(_migrations));
     }
 
-    /// <summary>A result is written as its difference from the merged document. So steps on members that the class lacks are kept.</summary>
+    /// <summary>Writes a result as its difference from the merged document, which keeps steps on members that the class lacks.</summary>
     public void Resolve<T>(ReportedDocument document, Func<OfflineConflict<T>, T> resolve)
         where T : class
     {
         var merge = Merge<T>(document);
         var drops = false;
-        var (_, difference) = ObjectEdit.Run<T>(ElementOf(merge?.Document ?? document.Present!), initial: null, Edit, json, PlaceOf(document));
+        var edited = ElementOf(merge?.Document ?? document.Present!);
+        var (_, difference) = ObjectEdit.Run<T>(edited, initial: null, Edit, json, PlaceOf(document));
         if (drops) return;
 
         ExpectPresent(document);
         _operations.AddRange(merge?.Edits ?? []);
-        if (difference.IsChanged) _operations.Add(ReportedDocument.OperationOf(document.Key, difference.ForTransaction(StepForm.Current).Json));
+        if (difference.IsChanged)
+            _operations.Add(ReportedDocument.OperationOf(document.Key, difference.ForTransaction(StepForm.Current).Json));
         _operations.AddRange(document.Numbers());
 
         T Edit(T tracked)

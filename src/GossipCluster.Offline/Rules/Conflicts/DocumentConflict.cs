@@ -39,7 +39,8 @@ internal sealed record DocumentConflict(
     public (JsonObject Merged, List<LeftPart> Left) Merge(
         Func<JsonObject, JsonObject, IEnumerable<Step>> editsBetween, Func<JsonObject, JsonObject> asWritten, Predicate<string> isKnown)
     {
-        var draft = new DocumentDraft(Writes.Any(write => write.Replaced is not null) ? asWritten(Present) : Present.DeepClone().AsObject());
+        var hasRewrite = Writes.Any(write => write.Replaced is not null);
+        var draft = new DocumentDraft(hasRewrite ? asWritten(Present) : Present.DeepClone().AsObject());
         List<LeftPart> left = [];
         foreach (var write in Writes)
         {
@@ -54,7 +55,8 @@ internal sealed record DocumentConflict(
             if (write.Replaced is not { } before) return [write.Step];
 
             var after = StartDocuments.Replay(before.DeepClone().AsObject(), [write.Step])!;
-            var unknown = write.Step.Kind == StepKind.Edit ? write.Step.ParseEdit().Steps.Where(part => part.IsWrite && !isKnown(part.Pointer)) : [];
+            var parts = write.Step.Kind == StepKind.Edit ? write.Step.ParseEdit().Steps : [];
+            var unknown = parts.Where(part => part.IsWrite && !isKnown(part.Pointer));
             return [.. editsBetween(asWritten(before), after), Step.Edit(Key, EditStep.JsonOf(unknown))];
         }
     }

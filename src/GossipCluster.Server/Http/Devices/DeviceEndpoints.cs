@@ -123,7 +123,8 @@ internal sealed class DeviceEndpoints(StoreGateway gateway, AuditLog audit)
         var note = new NoteMigration(new MigrationNote(sent.Member, sent.To, sent.Prefix));
         if (note.Complaint is { } complaint) return Refusal.BadParameter(complaint);
 
-        return await DecideAsync<MigrationList>(http, note, list => list.Notes.Contains(note.Added) ? SyncAnswer.Of(list) : TooManyMigrations);
+        return await DecideAsync<MigrationList>(http, note, list =>
+            list.Notes.Contains(note.Added) ? SyncAnswer.Of(list) : TooManyMigrations);
     }
 
     /// <summary>Resolve a refused change of a device</summary>

@@ -48,7 +48,8 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         var work = sent.Work;
         var change = new SentChange(Run: default, Start: 0, Number: 0, sent.Operations?.In(body.Bytes))
         {
-            Repeats = work.Repeats, Replaces = work.Replaces, Identities = work.Identities, Creates = work.Creates, Versions = sent.Versions,
+            Repeats = work.Repeats, Replaces = work.Replaces, Identities = work.Identities, Creates = work.Creates,
+            Versions = sent.Versions,
         };
         if (AddChanges([change], isExtended: true) is { } noMemory) return noMemory;
 

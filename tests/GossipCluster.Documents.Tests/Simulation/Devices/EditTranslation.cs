@@ -37,7 +37,7 @@ internal static class EditTranslation
         return here.Find(one => !one.IsWrite) is { } initial ? Default(TextOf(initial), steps.Count > 1 ? step : null) : step;
     }
 
-    private static DocumentStep Inside((string Name, DocumentStep Step)[] steps) => steps is [var first, ..] && ElementMatch.IsToken(first.Name)
+    private static DocumentStep Inside((string Name, DocumentStep Step)[] steps) => steps.Any(one => ElementMatch.IsToken(one.Name))
         ? new DocumentStep.OnElements([.. steps.Select(element => new ElementStep(Selector(element.Name[2..]), element.Step))])
         : Enter(steps);
 

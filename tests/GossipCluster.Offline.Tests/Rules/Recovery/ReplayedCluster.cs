@@ -46,7 +46,7 @@ internal sealed class ReplayedCluster(HttpMessageHandler inner) : DelegatingHand
     }
 
     private Task<JsonObject> MarkOfAsync(JsonObject request) =>
-        PostAsync(new() { ["version"] = 2, ["device"] = (string?)request["device"] });
+        PostAsync(new() { ["version"] = (int?)request["version"], ["device"] = (string?)request["device"] });
 
     private async Task<JsonObject> PostAsync(JsonObject body)
     {

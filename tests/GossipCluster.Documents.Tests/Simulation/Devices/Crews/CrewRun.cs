@@ -78,7 +78,9 @@ internal sealed class CrewRun : ISeededRun
         var access = new Grant(laptop.User, laptop.User, MayHandOver: false).Access;
         Carry(() =>
         {
-            if (!_depot.IsRestoring) _depot.Send(sync with { Access = access, History = _depot.History }, result => Answer(result as DeviceReply));
+            if (_depot.IsRestoring) return;
+
+            _depot.Send(sync with { Access = access, History = _depot.History }, result => Answer(result as DeviceReply));
         });
 
         void Answer(DeviceReply? reply)

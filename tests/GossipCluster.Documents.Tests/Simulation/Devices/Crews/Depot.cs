@@ -18,6 +18,8 @@ internal sealed class Depot(IFleetStore store, Random random)
 
     public History History { get; private set; } = new(Family: 1, Era: 0);
 
+    public bool IsRestoring { get; private set; }
+
     public IReadOnlyList<Entry> Entries => _entries;
 
     private Key Bucket => Key.OfAtomicBucket(IFleetStore.Type, FormattableString.Invariant($"{_number}"));
@@ -68,8 +70,6 @@ internal sealed class Depot(IFleetStore store, Random random)
         Decide(new RestoreDevices(History.Era, _backups[chosen].Records));
         IsRestoring = false;
     }
-
-    public bool IsRestoring { get; private set; }
 
     /// <summary>Returns the entries that count.</summary>
     public HashSet<Entry> Check()

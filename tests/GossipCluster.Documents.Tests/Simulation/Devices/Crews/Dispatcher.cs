@@ -33,7 +33,8 @@ internal sealed class Dispatcher(Depot depot, Random random)
         {
             var operations = Encoding.UTF8.GetString(RequestJson.Write(report.Steps));
             var work = new ReportedWork(
-                "jobs", user, request.Device, new Hex(request.Mark!.Value), new Hex(request.Era), report.Refusal.Error, operations, report.Work!);
+                "jobs", user, request.Device, new Hex(request.Mark!.Value), new Hex(request.Era),
+                report.Refusal.Error, operations, report.Work!);
             _reports.Add((work, Laptop.EntriesIn(report.Steps, depot)));
         }
     }
@@ -79,7 +80,8 @@ internal sealed class Dispatcher(Depot depot, Random random)
 
         depot.World.Trace($"the office resolves [{string.Join(", ", entries)}], and drops [{string.Join(", ", dropped)}]");
         GivenUp.UnionWith(dropped);
-        depot.Send(ToCore(work, draft.ToRequest()), result => depot.World.Reach(CrewPromises.Resolved, result is Resolution { Refusal: null }));
+        depot.Send(ToCore(work, draft.ToRequest()), result =>
+            depot.World.Reach(CrewPromises.Resolved, result is Resolution { Refusal: null }));
 
         WorkOrder Decide(Extensions.OfflineConflict<WorkOrder> conflict)
         {

@@ -30,7 +30,7 @@ internal sealed record WorkOrder(
 
     public WorkOrder With(Entry entry) => (entry.Chore, Version) switch
     {
-        ( > 0, _) => this with { Chores = Chores.ConvertAll(one => one.Id == entry.Chore ? one with { Ticks = one.Ticks + entry.Amount } : one) },
+        ( > 0, _) => this with { Chores = Chores.ConvertAll(chore => chore.With(entry)) },
         (_, 0) => this with { Hours = Hours + entry.Amount },
         (_, 1) => this with { Minutes = Minutes + (60 * entry.Amount) },
         _ => this with { Seconds = Seconds + (3600 * entry.Amount) },
@@ -44,7 +44,10 @@ internal sealed record WorkOrder(
     public long Total() => Hours + (Minutes / 60) + (Seconds / 3600) + RemovedTicks + Chores.Sum(chore => chore.Ticks);
 }
 
-internal sealed record Chore(int Id, [Sum] long Ticks);
+internal sealed record Chore(int Id, [Sum] long Ticks)
+{
+    public Chore With(Entry entry) => Id == entry.Chore ? this with { Ticks = Ticks + entry.Amount } : this;
+}
 
 /// <summary>One piece of work on a job: some time, or else a tick of a chore.</summary>
 internal sealed record Entry(string Key, int Digit, int Chore)

@@ -140,7 +140,7 @@ internal sealed partial class Till
     }
 
     private BucketCopy Open(bool offersVersion2) =>
-        new(_file, Name, World.Random64, Plan.OfDevices with { OffersVersion2 = offersVersion2 });
+        new(_file, Name, World.Random64, Plan.OfDevices with { OffersVersion2 = offersVersion2, OffersVersion3 = User == "a" });
 
     private Deed WorkOn(string key, int label)
     {
