@@ -91,7 +91,7 @@ internal sealed partial class History<T, TOlder>
             return null;
         }
         catch (Exception thrown) when (thrown is GossipClusterException { MayHaveBeenApplied: false }
-            or InvalidOperationException or NotSupportedException or ArgumentException or OverflowException)
+            or MigrationException or InvalidOperationException or NotSupportedException or ArgumentException or OverflowException)
         {
             return thrown;
         }

@@ -21,9 +21,14 @@ internal sealed partial class History<T, TOlder>
         Note($"The office changes {key} with v = {office.Number} ({meeting}): {office.Change.Code}");
         var device = await SyncedDeviceAsync();
         if (meeting == Meeting.Handler) device.OnConflict<T>(conflict => conflict.Merged);
-        await device.EditAsync<T>(key, x => offline.Change.Edit(x, offline.Number), cancel: Cancel);
-        if (meeting == Meeting.Migration) await MigrateAsync(key, device, x => office.Change.Edit(x, office.Number));
-        else await _documents.EditAsync<T>(_bucket, key, x => office.Change.Edit(x, office.Number), cancel: Cancel);
+        if (await IsRefusedAsync(key, () => device.EditAsync<T>(key, x => offline.Change.Edit(x, offline.Number), cancel: Cancel))) return;
+
+        if (await IsRefusedAsync(key, () => meeting == Meeting.Migration ? MigrateAsync(key, device, InOffice) : EditAsync()))
+        {
+            await FailureAfterSyncAsync(device);
+            return;
+        }
+
         if (meeting == Meeting.Office) await ResolveInOfficeAsync(key, device);
 
         var failure = await FailureAfterSyncAsync(device);
@@ -35,6 +40,21 @@ internal sealed partial class History<T, TOlder>
         if (failure is not null) Require(withoutDevice, read, "A failed change beside another");
         else if (meeting == Meeting.Migration) Require(merged[1]!, read, "An upgraded change");
         else if (merged[1] != _class.Show(read)) Require(merged[0]!, read, "A merge");
+
+        T InOffice(T document) => office.Change.Edit(document, office.Number);
+
+        Task EditAsync() => _documents.EditAsync<T>(_bucket, key, InOffice, cancel: Cancel);
+    }
+
+    private async Task<bool> IsRefusedAsync(string key, Func<Task> call)
+    {
+        var stored = await StoredAsync(key);
+        if (await RefusalOfAsync(call) is not { } refusal) return false;
+        if (await StoredAsync(key) != stored) throw new BrokenLawException("A call has thrown, but has changed the document.");
+
+        if (_sources[key] == Source.Own) _sources[key] = Source.Older;
+        _stage.Refusals.Add(refusal.Message);
+        return true;
     }
 
     private async Task MigrateAsync(string key, OfflineBucket device, Func<T, T> edit)
