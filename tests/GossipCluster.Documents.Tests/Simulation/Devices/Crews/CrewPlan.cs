@@ -11,6 +11,12 @@ namespace GossipCluster.Simulation.Tests.Devices.Crews;
 /// <param name="Loss">The share of lost messages.</param>
 internal sealed record CrewPlan(CrewMutant Mutant, bool HasConflicts, bool HasRestores, double Loss)
 {
+    /// <summary>The share of changes that also write a note, which can conflict.</summary>
+    public double Notes { get; private init; }
+
+    /// <summary>The share of conflicts for which a handler has no result.</summary>
+    public double Declines { get; private init; }
+
     public DeviceSyncRules OfNodes => new()
     {
         TellsMigrationsFirst = Mutant != CrewMutant.UploadBeforeMigrations,
@@ -28,5 +34,9 @@ internal sealed record CrewPlan(CrewMutant Mutant, bool HasConflicts, bool HasRe
     };
 
     public static CrewPlan Of(Random random, CrewMutant mutant) =>
-        new(mutant, HasConflicts: !random.OneIn(4), HasRestores: random.OneIn(2), random.Pick(0, .1, .25));
+        new(mutant, HasConflicts: !random.OneIn(4), HasRestores: random.OneIn(2), random.Pick(0, .1, .25))
+        {
+            Notes = random.Pick(.4, .9),
+            Declines = random.Pick(.1, .6),
+        };
 }

@@ -46,6 +46,12 @@ internal sealed class CrewRun : ISeededRun
         World.Advance(TimeSpan.FromSeconds(1));
         foreach (var laptop in laptops) laptop.Restart(hasAllCallbacks: true);
         SyncAll(laptops);
+        if (_plan.HasConflicts && _random.OneIn(2))
+        {
+            _office.ResolveAll();
+            World.Advance(TimeSpan.FromSeconds(1));
+            SyncAll(laptops);
+        }
 
         var counted = _depot.Check();
         foreach (var laptop in laptops) laptop.CheckEnd(counted, _office.GivenUp);

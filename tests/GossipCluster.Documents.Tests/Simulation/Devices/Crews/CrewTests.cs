@@ -10,12 +10,12 @@ public sealed class CrewTests
     {
         [CrewMutant.NoVersions] = (RightForm, 0),
         [CrewMutant.UploadBeforeMigrations] = (RightForm, 0),
-        [CrewMutant.KeptWithoutVersions] = (RightForm, 0),
+        [CrewMutant.KeptWithoutVersions] = (KnowsVersion, 28),
         [CrewMutant.RepeatsAcrossVersions] = (RightForm, 0),
-        [CrewMutant.OnlyFirstNamed] = (CountsOnce, 0),
-        [CrewMutant.ResolutionsForgotten] = (CountsOnce, 0),
-        [CrewMutant.ResolvedDropped] = (NothingVanishes, 0),
-        [CrewMutant.NoRemainders] = (NothingVanishes, 0),
+        [CrewMutant.OnlyFirstNamed] = (CountsOnce, 185),
+        [CrewMutant.ResolutionsForgotten] = (CountsOnce, 2),
+        [CrewMutant.ResolvedDropped] = (NothingVanishes, 62),
+        [CrewMutant.NoRemainders] = (NothingVanishes, 6),
     };
 
     public static TheoryData<CrewMutant> Mutants => [.. Enum.GetValues<CrewMutant>().Skip(1)];

@@ -67,6 +67,21 @@ internal sealed class Dispatcher(Depot depot, Random random)
         if (_reports is []) return;
 
         var (work, entries) = random.OneIn(2) ? _reports[^1] : random.Pick(_reports);
+        Resolve(work, entries);
+    }
+
+    /// <summary>Works through all reports, as after a holiday.</summary>
+    public void ResolveAll()
+    {
+        foreach (var (work, entries) in _reports.DistinctBy(report => report.Work.Operations, StringComparer.Ordinal).ToList())
+        {
+            Resolve(work, entries);
+            depot.World.Advance(TimeSpan.FromMilliseconds(10));
+        }
+    }
+
+    private void Resolve(ReportedWork work, List<Entry> entries)
+    {
         var image = depot.Read();
         var draft = new ResolutionDraft(work, Depot.MigrationsIn(image), DocumentJson.Default);
         var way = random.Next(8);

@@ -111,6 +111,9 @@ internal sealed class Laptop
         World.Reach(Reopened, Copy.Stored.Outbox.Resolved.Count < resolvedCount);
         foreach (var failed in received.Failed) World.Trace($"change {failed.Id} of {User} fails: {failed.Refusal?.Error}");
 
+        foreach (var failed in received.Failed.Where(change => change.Keys().All(key => HasUnitOfJob(change, key))))
+            World.Require(KnowsVersion, Copy.Stored.Versions.MayRepeat(failed), $"change {failed.Id} of {User}");
+
         var migrated = Copy.Failed.Where(change => change.Refusal?.Error == Refusal.Migrated).ToList();
         var lastId = Copy.LastId;
         _resolver.HoldBack(received);
@@ -138,18 +141,26 @@ internal sealed class Laptop
             World.Require(FailuresHaveCause, Copy.FailedCount == 0, $"{User} has {Copy.Failed.FirstOrDefault()?.Refusal}");
     }
 
+    private bool HasUnitOfJob(Change change, string key)
+    {
+        if (Copy.Read(key) is not { } text) return false;
+
+        var unit = WorkOrder.Parse(text).Version switch { 0 => "/hours", 1 => "/minutes", _ => "/seconds" };
+        return change.StepsOn(key).Any(step => step.ParseEdit().Part(EditKind.Increment).Any(increment => increment.Pointer == unit));
+    }
+
     private WorkOrder Work(string key, WorkOrder job)
     {
         int[] chores = job.Chores is [] || _random.OneIn(2) ? [0] : [0, _random.Pick(job.Chores).Id];
         var entries = chores.Select(chore => _depot.NewEntry(key, chore)).OfType<Entry>().ToList();
         _entries.AddRange(entries);
         job = entries.Aggregate(job, (worked, entry) => worked.With(entry));
-        return _plan.HasConflicts && _random.OneIn(2) ? job with { Note = ++_lastNote } : job;
+        return _plan.HasConflicts && _random.NextDouble() < _plan.Notes ? job with { Note = ++_lastNote } : job;
     }
 
     private WorkOrder? Handle(Conflict<WorkOrder> conflict)
     {
-        if (_random.OneIn(3)) return null;
+        if (_random.NextDouble() < _plan.Declines) return null;
 
         World.Reach(Handled, isReached: true);
         return _random.OneIn(2) ? conflict.Merged : conflict.Merged with { Note = conflict.Present.Note };
