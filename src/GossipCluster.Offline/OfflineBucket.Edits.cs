@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Writes;
 
 #pragma warning disable RS0026 // The callback decides between the overloads with optional parameters.
@@ -39,11 +40,11 @@ public sealed partial class OfflineBucket
     }
 
     /// <summary>Stores writes as one change. Callbacks run in the caller's context, so they may use a user interface.</summary>
-    internal async Task CommitAsync(TypedWrite[] writes, CancellationToken cancel)
+    internal async Task CommitAsync(TypedWrite[] writes, CancellationToken cancel, long? replacedId = null)
     {
         if (!writes.Any(write => write.CallsBack))
         {
-            await WriteAsync((rules, now) => rules.Make(TypedChanges.StepsOf(writes, rules.ViewOf), now), cancel).ConfigureAwait(false);
+            await WriteAsync((rules, now) => Make(rules, TypedChanges.StepsOf(writes, rules.ViewOf), now), cancel).ConfigureAwait(false);
             return;
         }
 
@@ -51,13 +52,16 @@ public sealed partial class OfflineBucket
         {
             var texts = await Task.Run(() => TextsOf(writes), cancel);
             var steps = TypedChanges.StepsOf(writes, key => texts[key] is { } text ? JsonNode.Parse(text)!.AsObject() : null);
-            var changesNothing = steps.TrueForAll(step => step.OnlyDefaults);
+            var changesNothing = replacedId is null && steps.TrueForAll(step => step.OnlyDefaults);
             if (changesNothing && await Task.Run(() => Copy.Use(rules => steps.TrueForAll(rules.IsRedundant)), cancel)) return;
 
             var isStored = await WriteAsync(
-                (rules, now) => texts.All(read => rules.Read(read.Key) == read.Value) ? rules.Make(steps, now) : null, cancel);
+                (rules, now) => texts.All(read => rules.Read(read.Key) == read.Value) ? Make(rules, steps, now) : null, cancel);
             if (isStored) return;
         }
+
+        Change Make(BucketCopy rules, List<Step> steps, DateTimeOffset now) =>
+            replacedId is { } id ? rules.Replace(id, steps, now) : rules.Make(steps, now);
     }
 
     /// <summary>The documents of some writes, all of one moment.</summary>

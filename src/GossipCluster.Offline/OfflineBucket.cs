@@ -123,6 +123,12 @@ public sealed partial class OfflineBucket
     internal Task<bool> WriteAsync(Func<BucketCopy, DateTimeOffset, Change?> make, CancellationToken cancel) =>
         Task.Run(() => Write(make), cancel);
 
+    internal long IdOf(StoredChange change)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        return change.Bucket == this ? change.Id : throw new ArgumentException("The change is of another bucket or copy.", nameof(change));
+    }
+
     private bool Write(Func<BucketCopy, DateTimeOffset, Change?> make)
     {
         var change = Copy.Use(rules => make(rules, _options.Clock.GetUtcNow()));
@@ -132,12 +138,6 @@ public sealed partial class OfflineBucket
         if (change.ChangedKeys() is [_, ..] keys) Raise(Changed, new DocumentsChangedEventArgs(keys, isLocal: true));
         ReportStatus();
         return true;
-    }
-
-    private long IdOf(StoredChange change)
-    {
-        ArgumentNullException.ThrowIfNull(change);
-        return change.Bucket == this ? change.Id : throw new ArgumentException("The change is of another bucket or copy.", nameof(change));
     }
 
     private void ResolveAndReport(Received received, CancellationToken cancel)

@@ -15,6 +15,7 @@ public sealed class OfflineTransaction
     private readonly OfflineBucket _bucket;
     private readonly DocumentJson _json;
     private readonly List<TypedWrite> _writes = [];
+    private long? _replacedId;
 
     internal OfflineTransaction(OfflineBucket bucket, DocumentJson json)
     {
@@ -98,11 +99,19 @@ public sealed class OfflineTransaction
     /// <summary>Deletes a document. It is no error if there is none.</summary>
     public OfflineTransaction Delete(string key) => Add(Step.Delete(key));
 
+    /// <summary>Lets this transaction take the place of a failed change. If the office resolves that too, only one of them counts.</summary>
+    /// <remarks>The commit throws <see cref="InvalidOperationException"/> if the change is no longer listed as failed.</remarks>
+    public OfflineTransaction Replacing(FailedChange change)
+    {
+        _replacedId = _bucket.IdOf(change);
+        return this;
+    }
+
     /// <summary>Stores the transaction in the file as one change.</summary>
     /// <param name="cancel">If the call is cancelled, nothing was stored.</param>
     /// <exception cref="GossipClusterException">A step does not fit the local documents or its class, or exceeds a limit.</exception>
     public Task CommitAsync(CancellationToken cancel = default) =>
-        _writes is [] ? Task.CompletedTask : _bucket.CommitAsync([.. _writes], cancel);
+        _writes is [] ? Task.CompletedTask : _bucket.CommitAsync([.. _writes], cancel, _replacedId);
 
     /// <summary>Like <see cref="CommitAsync"/>, but returns false if a condition or guard has failed, or a document is missing.</summary>
     public async Task<bool> TryCommitAsync(CancellationToken cancel = default)

@@ -62,7 +62,8 @@ public sealed partial class DocumentType
         if (ReferenceEquals(loaded, edited))
             throw new ArgumentException("Both are the same object, so they have no difference. Let the form edit a copy.", nameof(edited));
 
-        var changes = new FormChanges<T>(loaded, edited, _json, $"{bucket}/{key}");
+        var needsUnchanged = WithDefaults(options).Mode == EditMode.IfUnchanged;
+        var changes = new FormChanges<T>(loaded, edited, _json, $"{bucket}/{key}") { NeedsUnchanged = needsUnchanged };
         return RunEditAsync<T>(bucket, key, initial: null, changes.ApplyTo, options, cancel);
     }
 
@@ -73,8 +74,11 @@ public sealed partial class DocumentType
         ArgumentException.ThrowIfNullOrEmpty(key);
         ArgumentNullException.ThrowIfNull(edit);
         edit = KeyPrefixAttribute.Guard(key, edit);
-        options = (options ?? EditOptions.None).WithDefault(Mode ?? (_client as GossipClusterClient)?.Options.EditMode);
+        options = WithDefaults(options);
         var run = new DocumentEdit<T>(_client, new DataKey(_name, bucket, key), _json, edit, options) { Initial = initial };
         return run.RunAsync(cancel);
     }
+
+    private EditOptions WithDefaults(EditOptions? options) =>
+        (options ?? EditOptions.None).WithDefault(Mode ?? (_client as GossipClusterClient)?.Options.EditMode);
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GossipCluster.Client.Differences;
+using GossipCluster.Json.Devices;
 using GossipCluster.Json.Edits;
 
 namespace GossipCluster.Client;
@@ -29,21 +30,43 @@ internal sealed class FormChanges<T>
         _steps.RemoveAll(step => plan.Computed.Contains(step.Pointer));
     }
 
+    /// <summary>True if any change since the form was loaded is a conflict.</summary>
+    public bool NeedsUnchanged { get; init; }
+
     /// <exception cref="SaveConflictException{T}">A value that the form changes is no longer the one that it has shown.</exception>
     public T ApplyTo(T present)
     {
         var draft = new EditedDocument(_json.WriteForEdit(present));
+        if (CauseOfConflict(draft.Document!) is { } cause) throw ConflictWith(present, draft, _steps, cause);
+
         var done = _steps.Where(step => step.Kind == EditKind.Set && draft.Holds(step with { Kind = EditKind.Expect }))
             .Select(step => step.Pointer)
             .ToHashSet(StringComparer.Ordinal);
         var open = _steps.FindAll(step => !done.Contains(step.Pointer));
-        if (draft.Edit(new ParsedEdit(EditStep.JsonOf(open)), checksGuards: true) is not { } refusal) return Read(draft.Document!);
+        if (draft.Edit(new ParsedEdit(EditStep.JsonOf(open)), checksGuards: true) is { } refusal)
+            throw ConflictWith(present, draft, open, refusal.Message);
 
-        foreach (var step in open.Where(step => !step.IsGuard).OrderBy(step => step.IsWrite))
+        return Read(draft.Document!);
+    }
+
+    /// <summary>After a migration, the values of the form can mean something else.</summary>
+    private string? CauseOfConflict(JsonObject present)
+    {
+        var versions = present.Concat(_start).Select(member => member.Key).Where(IsVersion);
+        if (versions.FirstOrDefault(name => Migration.VersionOf(present, name) != Migration.VersionOf(_start, name)) is { } changed)
+            return $"Its '{changed}' is another one. Load the form again.";
+
+        return NeedsUnchanged && !JsonNode.DeepEquals(present, _start) ? "The mode is IfUnchanged." : null;
+
+        static bool IsVersion(string name) => name.EndsWith("version", StringComparison.OrdinalIgnoreCase);
+    }
+
+    private SaveConflictException<T> ConflictWith(T present, EditedDocument draft, List<EditStep> steps, string cause)
+    {
+        foreach (var step in steps.Where(step => !step.IsGuard).OrderBy(step => step.IsWrite))
             draft.Edit(new ParsedEdit(EditStep.JsonOf([step])), checksGuards: false);
-
-        var message = $"The document {_place} has changed since the form was loaded. Nothing was written. {refusal.Message}";
-        throw new SaveConflictException<T>(message, Read(_start), Read(_mine), present, Read(draft.Document!));
+        var message = $"The document {_place} has changed since the form was loaded. Nothing was written. {cause}";
+        return new SaveConflictException<T>(message, Read(_start), Read(_mine), present, Read(draft.Document!));
     }
 
     private T Read(JsonObject document) => _json.Read<T>(document.ToElement(), _place);

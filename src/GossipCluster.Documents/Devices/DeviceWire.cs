@@ -45,11 +45,15 @@ internal static class DeviceWire
         (sync, migrations, open) => sync is null ? null! : sync with { KnownMigrations = migrations, Open = open },
         sync => (sync, sync.KnownMigrations, sync.Open));
 
+    private static readonly Form<ResolveChange> Resolution = Fields(
+        DeviceName.Form, Fixed64, Fixed64, ThirdChange, DeviceAccess.Form,
+        (device, mark, era, change, access) => new ResolveChange(device, mark, era, change) { Access = access },
+        one => (one.Device, one.Mark, one.Era, one.Change, one.Access));
+
     private static readonly Form<ResolveChange> Resolving = Fields(
-        DeviceName.Form, Fixed64, Fixed64, ThirdChange, DeviceAccess.Form, Count,
-        (device, mark, era, change, access, migrations) =>
-            new ResolveChange(device, mark, era, change) { Access = access, KnownMigrations = migrations },
-        one => (one.Device, one.Mark, one.Era, one.Change, one.Access, one.KnownMigrations));
+        Resolution, Count, ListOf(Fixed64), Flag,
+        (one, migrations, behind, onlyAsks) => one with { KnownMigrations = migrations, Behind = behind, OnlyAsks = onlyAsks },
+        one => (one, one.KnownMigrations, one.Behind, one.OnlyAsks));
 
     private static readonly Form<ListDevices> Listing = Fields(
         OptionalValue(DeviceName.Form), Count, (after, count) => new ListDevices(after, count), list => (list.Previous, list.Count));

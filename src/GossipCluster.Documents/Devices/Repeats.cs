@@ -8,6 +8,8 @@ internal sealed class Repeats(DeviceRoster roster, DeviceName device, MarkEditor
     private readonly HashSet<ulong> _done = [.. roster.RepeatsOf(device)];
     private readonly List<ulong> _added = [];
 
+    public bool Has(ulong first) => _done.Contains(first);
+
     public bool HasAnyOf(DeviceChange change) => HasFirstOf(change) || change.Replaces.Any(Has);
 
     public bool HasAllOf(DeviceChange change) => HasFirstOf(change) && change.Replaces.All(Has);
@@ -22,8 +24,6 @@ internal sealed class Repeats(DeviceRoster roster, DeviceName device, MarkEditor
     {
         if (_added.Count > 0) await roster.StoreRepeats(device, roster.RepeatsOf(device).Concat(_added));
     }
-
-    private bool Has(ulong first) => _done.Contains(first);
 
     private bool HasFirstOf(DeviceChange change) => change.Repeats is { } first ? Has(first.Id) || mark.IsApplied(first) : Has(change.Id);
 }

@@ -25,6 +25,9 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
     private static readonly ChangeRefusal PartlyRepeated =
         new("partly-repeated", "The change was made of several others, and some of them have taken effect before.");
 
+    private static readonly ChangeRefusal OutOfOrder =
+        new("out-of-order", "An earlier change of the device assigns the same member. Resolve or drop that one first.");
+
     private static readonly ChangeRefusal NewMigration = new(SyncError.Migrated, "A migration of the bucket has begun meanwhile.");
 
     /// <summary>The documents that the change may write.</summary>
@@ -32,6 +35,12 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
 
     /// <inheritdoc cref="SyncDevice.KnownMigrations"/>
     public int KnownMigrations { get; init; }
+
+    /// <summary>The first changes of the lines that must be resolved before the steps apply.</summary>
+    public IReadOnlyList<ulong> Behind { get; init; } = [];
+
+    /// <summary>True if it changes nothing, and only returns a refusal that any resolution would get.</summary>
+    public bool OnlyAsks { get; init; }
 
     /// <inheritdoc/>
     public override string? Complaint => this switch
@@ -60,6 +69,8 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
 
         var repeats = new Repeats(roster, Device, new MarkEditor(mark, mark.Revision, bucket.SyncRules));
         var refusal = RefusalBefore(mark, repeats, roster);
+        if (OnlyAsks) return new Resolution(refusal);
+
         if (refusal is null && Change.Steps.Count > 0) refusal = await new ChangeDraft(bucket, Access, documentCount: 0).Apply(Change);
         if (refusal is not null || bucket.LacksIndex) return new Resolution(refusal);
 
@@ -72,8 +83,10 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
     {
         if (repeats.HasAnyOf(Change)) return repeats.HasAllOf(Change) ? ChangeRefusal.Repeated : PartlyRepeated;
         if (mark.Era != Era && MayHaveForgotten(mark.Outcomes, Change.Repeats!)) return Uncertain;
+        if (Change.Steps.Count == 0) return Change.Refusal;
+        if (!Behind.All(repeats.Has)) return OutOfOrder;
 
-        return Change.Steps.Count > 0 && KnownMigrations != roster.Migrations.Count ? NewMigration : Change.Refusal;
+        return KnownMigrations != roster.Migrations.Count ? NewMigration : null;
     }
 
     private static bool MayHaveForgotten(Outcomes outcomes, RepeatedChange first) =>

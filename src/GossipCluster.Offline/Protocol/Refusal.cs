@@ -30,7 +30,7 @@ internal sealed record Refusal(string Error, string Message)
         Migrated, "A migration has changed a document since the change was made. Pass its callback to OnMigration, or make a new change.");
 
     public static readonly Refusal PartlyRepeated = new(
-        Repeated, "The change was made of several others, and some of them have taken effect. Make a new change for the rest.");
+        Repeated, "The change was made of several others, and some of them have taken effect. Dismiss it, and enter the rest again.");
 
     public static readonly Refusal Withdrawn = new("withdrawn", "The application has withdrawn the change.");
 

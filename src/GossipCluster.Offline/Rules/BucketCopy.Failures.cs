@@ -32,6 +32,18 @@ internal sealed partial class BucketCopy
         return Enqueue(repeat, [failed]);
     }
 
+    /// <summary>Replaces a failed change with new steps, which were made on the present documents.</summary>
+    public Change Replace(long id, IReadOnlyList<Step> steps, DateTimeOffset now)
+    {
+        var failed = _outbox.Failed.GetValueOrDefault(id)
+            ?? throw new InvalidOperationException("The change was resolved, repeated or dismissed meanwhile. Nothing was changed.");
+        if (failed.Refusal?.Error == Refusal.Repeated) throw Refusal.PartlyRepeated.ToException();
+        if (steps is []) throw new InvalidOperationException("The transaction changes nothing. To give the change up, dismiss it.");
+
+        var prepared = Prepare(steps, putsCreate: true);
+        return Enqueue(Draft(prepared, now, [failed with { Steps = [] }]), [failed]);
+    }
+
     /// <summary>Repeats a parked change if its documents are back, and it fits them. Returns null otherwise.</summary>
     public Change? RepeatParked(long id, DateTimeOffset now)
     {

@@ -1,6 +1,6 @@
 using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
-using SentWork = GossipCluster.Json.Devices.Requests.SentWork;
+using GossipCluster.Offline.Rules.Conflicts;
 
 namespace GossipCluster.Offline.Rules;
 
@@ -53,7 +53,7 @@ internal sealed class FailureReports(StoredBucket stored)
     /// <summary>The report of a change that leaves the file takes along what the application needs to resolve it.</summary>
     public void NoteDismissal(long id, BucketWrite write)
     {
-        if (_reports.TryGetValue(id, out var report)) write.Reports[id] = report with { Work = WorkOf(report) };
+        if (_reports.TryGetValue(id, out var report)) write.Reports[id] = report with { Work = new ReportedWorks(stored).Of(id) };
     }
 
     /// <summary>Lets a report that is still due describe the change in its new form.</summary>
@@ -68,7 +68,8 @@ internal sealed class FailureReports(StoredBucket stored)
         if (_reports.Keys.All(id => id <= _lastSent)) _lastSent = 0;
 
         var due = _reports.Values.Where(report => report.Place > _lastSent).Take(RequestReportsMax);
-        var sent = _budget.Take(due.Select(report => ToSend(report, hasWork)));
+        var works = hasWork ? new ReportedWorks(stored) : null;
+        var sent = _budget.Take(due.Select(report => ToSend(report, works)));
         if (sent is [.., var last]) _lastSent = last.Place;
         return sent;
     }
@@ -101,26 +102,13 @@ internal sealed class FailureReports(StoredBucket stored)
         foreach (var failed in stored.Outbox.Failed.Values) Add(failed, write);
     }
 
-    private FailureReport ToSend(FailureReport report, bool hasWork)
+    private FailureReport ToSend(FailureReport report, ReportedWorks? works)
     {
         var bare = report with { Work = null };
         if (_tooLarge.TryGetValue(report.Place, out var count)) return count > 1 ? bare with { Steps = [] } : bare;
-        if (!hasWork || report.Mark != stored.State.Mark) return bare;
+        if (works is null || report.Mark != stored.State.Mark) return bare;
 
-        var whole = report with { Work = report.Work ?? WorkOf(report) };
+        var whole = report with { Work = report.Work ?? works.Of(report.Place) };
         return RequestJson.BytesOf(whole) <= SyncRequest.BytesMax ? whole : bare;
-    }
-
-    /// <summary>Null unless the change is certain to have no effect, and a node can tell it from all its repeats.</summary>
-    private SentWork? WorkOf(FailureReport report)
-    {
-        var failed = stored.Outbox.Failed.GetValueOrDefault(report.Place);
-        if (failed is not { State: ChangeState.Refused, IsParked: false, IsDone: false, LostPlace: null, Starts: not null }) return null;
-        if (failed is { IsMerged: true, Replaces: null } || failed.Refusal?.Error == Refusal.Withdrawn.Error) return null;
-        if (failed.Keys().Any(key => stored.Confirmed.Find(key) is { IsTooLarge: true })) return null;
-
-        var starts = failed.Keys().ToDictionary(key => key, key => stored.Starts.Of(failed, key)?.ToJsonString(), StringComparer.Ordinal);
-        var migrations = stored.State.Migrations?.Where(migration => failed.Keys().Any(migration.Covers)).ToList();
-        return RequestJson.WorkOf(failed, starts) with { Migrations = migrations };
     }
 }

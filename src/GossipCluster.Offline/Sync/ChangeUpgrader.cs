@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Text.Json.Nodes;
 using GossipCluster.Json.Devices;
+using GossipCluster.Offline.Protocol;
 using GossipCluster.Offline.Rules;
 using GossipCluster.Offline.Rules.Conflicts;
 using GossipCluster.Offline.Rules.Migrations;
@@ -10,7 +10,7 @@ using GossipCluster.Offline.Writes;
 namespace GossipCluster.Offline.Sync;
 
 /// <summary>Gives failed changes to the callbacks of the migrations that their documents have passed.</summary>
-internal sealed class ChangeUpgrader(string bucket, GuardedCopy copy)
+internal sealed class ChangeUpgrader(GuardedCopy copy)
 {
     private readonly ConcurrentDictionary<(Migration Migration, Type Class), DocumentUpgrade> _upgrades = new();
 
@@ -34,8 +34,9 @@ internal sealed class ChangeUpgrader(string bucket, GuardedCopy copy)
             var (failed, documents) = copy.Use(rules => MigratedDocumentsOf(rules.Stored, id));
             if (failed is null || documents is []) continue;
 
-            if (TryUpgrade(failed, documents) is { } upgraded) copy.Use(rules => Store(rules, failed, upgraded));
-            else _declined[id] = true;
+            var (upgraded, cause) = TryUpgrade(failed, documents);
+            if (cause is not null) _declined[id] = true;
+            copy.Use(rules => Store(rules, failed, upgraded, cause));
         }
     }
 
@@ -46,13 +47,19 @@ internal sealed class ChangeUpgrader(string bucket, GuardedCopy copy)
         var documents =
             from key in stored.Versions.MigratedKeysOf(failed)
             let start = ChangeVersions.BaseOf(failed, key, stored.Starts.Of(failed, key))
-            select new Migrated(key, start?.DeepClone().AsObject(), stored.ViewOf(key)!.DeepClone().AsObject());
+            select new Migrated(key, start?.DeepClone().AsObject() ?? [], stored.ViewOf(key)!.DeepClone().AsObject());
         return (failed, [.. documents]);
     }
 
-    private static void Store(BucketCopy rules, Change failed, Dictionary<string, UpgradedSteps> upgraded)
+    private static void Store(BucketCopy rules, Change failed, Dictionary<string, UpgradedSteps> upgraded, string? cause)
     {
         if (!ReferenceEquals(rules.Stored.Outbox.Failed.GetValueOrDefault(failed.Id), failed)) return;
+        if (cause is not null)
+        {
+            var explained = new Refusal(Refusal.Migrated, $"The change was made before a migration, and cannot be upgraded. {cause}");
+            if (failed.Refusal?.Error == Refusal.Migrated) rules.Upgrade(failed with { Refusal = explained });
+            return;
+        }
 
         var starts = failed.Starts!.ToDictionary(StringComparer.Ordinal);
         foreach (var (key, steps) in upgraded) starts[key] = new StartDocument(steps.Start.ToJsonString());
@@ -65,26 +72,20 @@ internal sealed class ChangeUpgrader(string bucket, GuardedCopy copy)
         rules.Upgrade(rules.Stored.Versions.Note(change, key => upgraded.GetValueOrDefault(key)?.Start));
     }
 
-    private Dictionary<string, UpgradedSteps>? TryUpgrade(Change failed, List<Migrated> documents)
+    private (Dictionary<string, UpgradedSteps> Upgraded, string? Cause) TryUpgrade(Change failed, List<Migrated> documents)
     {
-        Dictionary<string, UpgradedSteps> upgraded = new(StringComparer.Ordinal);
         try
         {
-            foreach (var (key, start, present) in documents)
-            {
-                if (start is null || UpgradedSteps.Of([.. failed.StepsOn(key)], start, Between(key, start, present)) is not { } steps)
-                    return null;
-
-                upgraded[key] = steps;
-            }
-
-            return upgraded;
+            return (documents.ToDictionary(document => document.Key, Upgrade, StringComparer.Ordinal), null);
         }
         catch (Exception thrown)
         {
-            Trace.TraceError($"A migration of the offline bucket '{bucket}' has thrown: {thrown}");
-            return null;
+            // The callbacks of the application can throw anything.
+            return ([], thrown.Message);
         }
+
+        UpgradedSteps Upgrade(Migrated document) =>
+            UpgradedSteps.Of([.. failed.StepsOn(document.Key)], document.Start, Between(document.Key, document.Start, document.Present));
     }
 
     private List<DocumentUpgrade> Between(string key, JsonObject start, JsonObject present) =>
@@ -94,5 +95,5 @@ internal sealed class ChangeUpgrader(string bucket, GuardedCopy copy)
             .ThenBy(upgrade => upgrade.Class.FullName, StringComparer.Ordinal),
     ];
 
-    private sealed record Migrated(string Key, JsonObject? Start, JsonObject Present);
+    private sealed record Migrated(string Key, JsonObject Start, JsonObject Present);
 }

@@ -17,7 +17,7 @@ internal sealed class FailureResolver(string bucket, GuardedCopy copy, TimeProvi
     private readonly SortedSet<long> _untold = [];
     private bool _hasNewHandler;
 
-    public ChangeUpgrader Upgrader { get; } = new(bucket, copy);
+    public ChangeUpgrader Upgrader { get; } = new(copy);
 
     public bool HasHandler(string name) => !_handlers.IsEmpty && _handlers.For(name) is not null;
 

@@ -13,25 +13,27 @@ namespace GossipCluster.Offline.Writes;
 /// <param name="Steps">The steps on members that the migration leaves alone stay as they are.</param>
 internal sealed record UpgradedSteps(JsonObject Start, List<Step> Steps)
 {
-    /// <summary>Null if no steps are certain to do the same work.</summary>
+    /// <summary>Throws, with the cause, if no steps are certain to do the same work.</summary>
     /// <param name="old">The steps of the change on the document.</param>
     /// <param name="start">The document before them.</param>
     /// <param name="upgrades">The migrations that the document has passed since, in order.</param>
-    public static UpgradedSteps? Of(List<Step> old, JsonObject start, List<DocumentUpgrade> upgrades)
+    public static UpgradedSteps Of(List<Step> old, JsonObject start, List<DocumentUpgrade> upgrades)
     {
         var key = old[0].Key;
-        if (Replay(start, old) is not { } mine) return null;
-
+        var mine = Replay(start, old) ?? throw new InvalidOperationException($"It edits '{key}', and then deletes it.");
         var (newStart, last) = Migrate(key, start, upgrades);
+        if (last is null) throw new InvalidOperationException($"OnMigration has no callback for the version of '{key}'.");
 
         // A callback that makes up ids or reads the clock has given the real document other values.
-        if (last is null || !JsonNode.DeepEquals(newStart, Migrate(key, start, upgrades).Document)) return null;
+        if (!JsonNode.DeepEquals(newStart, Migrate(key, start, upgrades).Document))
+            throw new InvalidOperationException($"The migration gives '{key}' other values each time, such as new ids.");
 
         var newMine = Migrate(key, mine, upgrades).Document;
         var touched = Changed(start, newStart).Union(Changed(mine, newMine), StringComparer.Ordinal).ToHashSet(StringComparer.Ordinal);
         var replaces = old.Exists(ReplacesDocument);
         var ownParts = old.Where(step => step is { Class: null, OnlyDefaults: false }).SelectMany(PartsOf);
-        if (ownParts.Any(part => IsCondition(part) && IsTouched(part))) return null;
+        if (ownParts.FirstOrDefault(part => IsCondition(part) && IsTouched(part)) is { } condition)
+            throw new InvalidOperationException($"Its guard tests '{key}{condition.Pointer}', which the migration changes.");
 
         var name = old.Select(step => step.Class).FirstOrDefault(found => found is not null);
         var computed = last.StepsBetween(key, newStart, newMine).Select(step => step with { Class = step.OnlyDefaults ? null : name });
@@ -40,7 +42,9 @@ internal sealed record UpgradedSteps(JsonObject Start, List<Step> Steps)
             .. computed.SelectMany(step => Only(step, IsTouched, newStart)),
             .. old.Where(step => !ReplacesDocument(step)).SelectMany(step => Only(step, part => !IsTouched(part), newStart)),
         ];
-        return JsonNode.DeepEquals(Replay(newStart, steps), newMine) ? new UpgradedSteps(newStart, steps) : null;
+        return JsonNode.DeepEquals(Replay(newStart, steps), newMine)
+            ? new UpgradedSteps(newStart, steps)
+            : throw new InvalidOperationException($"The class of the migration cannot express the change of '{key}'.");
 
         bool IsTouched(EditStep part) => replaces || JsonPointer.TokensOf(part.Pointer) is not [var member, ..] || touched.Contains(member);
     }

@@ -73,11 +73,12 @@ public sealed class DeviceFormsTests
             Repeats = new RepeatedChange(3, 4, 5), Replaces = [6], Versions = [new ExpectedVersion("a", "v", From: -1, Below: null)],
         };
         var sync = new SyncDevice(Till, [change], []) { Version = 3, Mark = 7, Epoch = 0, KnownMigrations = 1, Open = [8] };
+        var resolve = new ResolveChange(Till, 7, 0, change) { KnownMigrations = 2, Behind = [0], OnlyAsks = true };
         var reply = new DeviceReply(DeviceStatus.Ok, 6, 7, 8, Outcomes: null, []) { Origin = 1, Migrations = [note], Resolved = [8] };
 
         AssertForm(OperationForm, sync, $"F807 {OfSync} 01 01 0800000000000000");
         AssertForm(OperationForm, new NoteMigration(note), $"F808 01 {OfNote}");
-        AssertForm(OperationForm, new ResolveChange(Till, 7, 0, change), $"F809 {OfName} 0700000000000000 {Zero} {OfChange} {OfAccess} 00");
+        AssertForm(OperationForm, resolve, $"F809 {OfName} 0700000000000000 {Zero} {OfChange} {OfAccess} 02 01 {Zero} 01");
         AssertForm(DeviceResults.SyncForm, reply, $"03 {OfReply} 01 01 {OfNote} 01 0800000000000000");
         AssertForm(DeviceResults.Migrations, new MigrationList([note]), $"01 05 07 01 01 {OfNote}");
         AssertForm(DeviceResults.Resolution, new Resolution(new ChangeRefusal("e", "m")), "01 05 05 01 0165 016D");

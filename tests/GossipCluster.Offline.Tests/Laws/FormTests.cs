@@ -47,4 +47,20 @@ public sealed class FormTests : DeviceTest
         await Assert.ThrowsAsync<SaveConflictException<Job>>(() => Cluster.SaveAsync("shop", "job", new Job(), mine, cancel: Cancel));
         await Assert.ThrowsAsync<ArgumentException>(() => Cluster.SaveAsync("shop", "job", mine, mine, cancel: Cancel));
     }
+
+    [Fact]
+    public async Task With_IfUnchanged_a_double_click_saves_once()
+    {
+        var options = new EditOptions { Mode = EditMode.IfUnchanged };
+        await Cluster.PutAsync("shop", "k", new Effort(1), cancel: Cancel);
+
+        await SaveAsync();
+        await Assert.ThrowsAsync<SaveConflictException<Effort>>(SaveAsync);
+
+        Assert.Equal("""{"hours":3}""", await StoredAsync("k"));
+
+        Task SaveAsync() => Cluster.SaveAsync("shop", "k", new Effort(1), new Effort(3), options, Cancel);
+    }
+
+    private sealed record Effort([Sum] int Hours);
 }

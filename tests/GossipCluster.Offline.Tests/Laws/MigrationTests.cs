@@ -88,7 +88,33 @@ public sealed class MigrationTests : DeviceTest
 
         await shop.SyncAsync(Cancel);
 
-        Assert.Equal("migrated", Assert.Single(shop.FailedChanges()).Error);
+        Assert.Contains("other values each time", Assert.Single(shop.FailedChanges()).Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_put_does_not_take_the_migration_back()
+    {
+        var shop = await LaptopAsync();
+        shop.OnMigration<NewJob>(job => job.Version, from: 0, to: 1, ToMinutes);
+        await shop.PutAsync("k", new OldJob(Hours: 8, "done"), Cancel);
+        await MigrateAsync();
+
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal(new NewJob(0, 480, "done", 1), await ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_form_from_before_a_migration_is_not_saved()
+    {
+        var loaded = new NewJob(Hours: 1, Minutes: 0, "call first", Version: 0);
+        await Cluster.PutAsync("shop", "k", loaded, cancel: Cancel);
+        await MigrateAsync();
+
+        await Assert.ThrowsAsync<SaveConflictException<NewJob>>(
+            () => Cluster.SaveAsync("shop", "k", loaded, loaded with { Hours = 3 }, cancel: Cancel));
+
+        Assert.Equal(new NewJob(0, 60, "call first", 1), await ReadAsync());
     }
 
     [Fact]

@@ -69,6 +69,69 @@ public sealed class ResolutionTests : DeviceTest
     }
 
     [Fact]
+    public async Task Work_that_the_user_enters_again_counts_once()
+    {
+        var shop = await FailAsync(job => job with { Hours = job.Hours + 2 });
+        await Cluster.EditAsync<Visit>("shop", "job/1", job => job with { Assignee = "ann" }, cancel: Cancel);
+        await shop.SyncAsync(Cancel);
+        var again = shop.Transaction().Edit<Visit>("job/1", job => job with { Hours = job.Hours + 3 }).Replacing(shop.FailedChanges()[0]);
+
+        await again.CommitAsync(Cancel);
+        await shop.SyncAsync(Cancel);
+
+        Assert.False(await Work.RepeatAsync(OfflineAccess.Write, Cancel));
+        Assert.Equal(("ann, 14, call, 1:False", 0), (await ShowAsync(), shop.Status.FailedCount));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => again.CommitAsync(Cancel));
+    }
+
+    [Fact]
+    public async Task An_older_value_cannot_be_resolved_after_a_newer_one()
+    {
+        var shop = await LaptopAsync();
+        await shop.EditAsync<Visit>("job/1", job => job with { Notes = "draft" }, cancel: Cancel);
+        await shop.EditAsync<Visit>("job/1", job => job with { Notes = "final" }, cancel: Cancel);
+        await ReassignAndSyncAsync(shop, job => job);
+
+        var early = await Assert.ThrowsAsync<GossipClusterException>(() => _reports.Last().Work!.RepeatAsync(OfflineAccess.Write, Cancel));
+        foreach (var report in _reports) await report.Work!.RepeatAsync(OfflineAccess.Write, Cancel);
+
+        Assert.Equal(("out-of-order", "bob, 11, final, 1:False"), (early.Title, await ShowAsync()));
+    }
+
+    [Fact]
+    public async Task A_refused_value_does_not_undo_a_later_one_that_was_applied()
+    {
+        var shop = await LaptopAsync();
+        Access = OwnJobs.Refusing(OfflineStepSet.Extended, change => change.Steps.Any(step => step.Touches("/hours")) ? "No hours." : null);
+        await shop.EditAsync<Visit>("job/1", job => job with { Hours = 2, Notes = "draft" }, cancel: Cancel);
+        await shop.EditAsync<Visit>("job/1", job => job with { Notes = "final" }, cancel: Cancel);
+        await shop.SyncAsync(Cancel);
+
+        await Assert.ThrowsAsync<GossipClusterException>(() => Work.RepeatAsync(OfflineAccess.Write, Cancel));
+
+        Assert.False((await Work.ReadAsync<Visit>("job/1", Cancel))!.CanMerge);
+    }
+
+    [Fact]
+    public async Task A_second_resolution_returns_false_although_its_steps_no_longer_fit()
+    {
+        await FailAsync(job => job with { Parts = [] });
+
+        Assert.True(await Work.ResolveAsync<Visit>(OfflineAccess.Write, conflict => conflict.Merged, Cancel));
+        Assert.False(await Work.ResolveAsync<Visit>(OfflineAccess.Write, conflict => conflict.Merged, Cancel));
+    }
+
+    [Fact]
+    public async Task A_merge_stores_its_computed_members()
+    {
+        await FailAsync(job => job with { Hours = job.Hours + 2 });
+
+        await Work.ResolveAsync<Visit>(OfflineAccess.Write, conflict => conflict.Merged, Cancel);
+
+        Assert.Contains("\"minutes\":780", await StoredAsync("job/1"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_dropped_change_cannot_be_applied_later()
     {
         var shop = await FailAsync(job => job with { Hours = job.Hours + 2 });
@@ -242,7 +305,10 @@ public sealed class ResolutionTests : DeviceTest
     }
 
     [KeyPrefix("job/")]
-    private sealed record Visit(string Assignee, [Sum] int Hours, string Notes, List<Part> Parts);
+    private sealed record Visit(string Assignee, [Sum] int Hours, string Notes, List<Part> Parts)
+    {
+        public int Minutes => 60 * Hours;
+    }
 
     private sealed record Part(int Id, bool Done, string Name = "")
     {

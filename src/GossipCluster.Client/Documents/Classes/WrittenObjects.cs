@@ -111,7 +111,11 @@ internal sealed class WrittenObjects(DocumentJson json, string root)
         if (isWritten && IsScalar(member.Contract)) return;
 
         var value = member.Property.Get!(owner);
-        if (!isWritten && IsNeeded(member, value)) written[member.Name] = DocumentJson.NodeOf(value, member.Contract);
+        if (!isWritten && IsNeeded(member, value))
+        {
+            node = DocumentJson.NodeOf(value, member.Contract);
+            written[member.Name] = node;
+        }
 
         // The class creates such a part again, such as a command or a comparer.
         var isOwnPart = member.Access is not (MemberAccess.Serializer or MemberAccess.Setter)

@@ -113,6 +113,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
             if (after.Members.ContainsKey(name)) continue;
 
             CompareValues(stored.PlaceOf(name, place), old, Snapshot.Missing);
+            NoteSpelling(place, stored, name, old);
             foreach (var hidden in stored.HiddenSpellingsOf(name).Where(other => !after.Members.ContainsKey(other)))
                 plan.Remove(place.Member(hidden, value: default));
         }

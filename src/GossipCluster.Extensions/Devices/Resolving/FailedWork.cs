@@ -112,19 +112,28 @@ public sealed class FailedWork
         for (var attempt = 1; ; attempt++)
         {
             var draft = await BeginAsync(cancel);
-            foreach (var reported in _reported) add(draft, await WithPresentAsync(reported, cancel));
+            if (!await TryAddAsync(draft, add, cancel)) return false;
 
             var text = TextOf(draft.ToRequest() with { Access = selections.Json });
             try
             {
                 return await SendAsync(text, cancel);
             }
-            catch (GossipClusterException refused)
-                when (refused.Title is EditRefusal.GuardFailed or SyncError.Migrated && text != lastRequest && attempt < AttemptsMax)
+            catch (GossipClusterException refused) when (refused.Title is EditRefusal.GuardFailed or SyncError.Migrated)
             {
+                if (text == lastRequest || attempt == AttemptsMax) throw refused.Saying($"{refused.Sentence} Decide with ResolveAsync.");
                 lastRequest = text;
             }
         }
+    }
+
+    /// <summary>Returns false if the change has taken effect before. It then often no longer fits, which is no error.</summary>
+    private async Task<bool> TryAddAsync(ResolutionDraft draft, Action<ResolutionDraft, ReportedDocument> add, CancellationToken cancel)
+    {
+        if (!await SendAsync(TextOf(draft.ToRequest() with { OnlyAsks = true }), cancel)) return false;
+
+        foreach (var reported in _reported) add(draft, await WithPresentAsync(reported, cancel));
+        return true;
     }
 
     private static string TextOf(SentResolution request) => JsonSerializer.Serialize(request, RequestForms.Strict.SentResolution);

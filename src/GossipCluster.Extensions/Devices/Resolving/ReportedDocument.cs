@@ -23,9 +23,9 @@ internal sealed record ReportedDocument(string Key, IReadOnlyList<JsonObject> Op
 
     public static JsonObject OperationOf(string key, JsonObject edit) => new() { ["key"] = key, ["op"] = edit };
 
-    /// <summary>A creation, a put and a delete do not depend on what the document was before.</summary>
+    /// <summary>A delete does not depend on what the document was before.</summary>
     public IEnumerable<VersionRange> RangesOfRepeat(IReadOnlyList<Migration> migrations) =>
-        EditOf(Operations[0]) is not null || IsNumber(Operations[0]) ? RangesOfBase(migrations) : [];
+        Operations[0].ContainsKey("delete") ? [] : RangesOfBase(migrations);
 
     public IEnumerable<VersionRange> RangesOfBase(IReadOnlyList<Migration> migrations) =>
         Base is { } document ? VersionRange.Around(Key, member => Migration.VersionOf(document, member), migrations) : [];

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
+using GossipCluster.Client.Differences;
 using GossipCluster.Json.Devices;
 using GossipCluster.Json.Devices.Requests;
 using GossipCluster.Json.Edits;
@@ -53,13 +54,13 @@ internal sealed class ResolutionDraft(ReportedWork work, IReadOnlyList<Migration
     }
 
     /// <summary>Takes the operations as they are, with their guards.</summary>
-    /// <exception cref="GossipClusterException">They could land in somebody else's object.</exception>
+    /// <exception cref="GossipClusterException">They could land in somebody else's object, or undo a later change.</exception>
     public void Repeat(ReportedDocument document)
     {
-        if (IsFollower && document.HasOtherGround)
+        if (ObstacleOf(document) is { } obstacle)
         {
-            var message = $"The change of '{document.Key}' builds on another one that was refused. Resolve that one first.";
-            throw new GossipClusterException(Failure.Refused, message) { Title = FollowsRefused };
+            var message = $"The change of '{document.Key}' cannot be repeated, because {obstacle}. Use ResolveAsync.";
+            throw new GossipClusterException(Failure.Refused, message) { Title = IsFollower ? FollowsRefused : EditRefusal.GuardFailed };
         }
 
         if (IsFollower && document.Present is not null) ExpectPresent(document);
@@ -79,8 +80,9 @@ internal sealed class ResolutionDraft(ReportedWork work, IReadOnlyList<Migration
 
         ExpectPresent(document);
         _operations.AddRange(merge?.Edits ?? []);
-        if (difference.IsChanged)
-            _operations.Add(ReportedDocument.OperationOf(document.Key, difference.ForTransaction(StepForm.Current).Json));
+        var plan = difference.Plan(EditRoute.Transaction, StepForm.Current);
+        if (difference.IsChanged || plan.Computed.Count > 0)
+            _operations.Add(ReportedDocument.OperationOf(document.Key, plan.ToSteps().Json));
         _operations.AddRange(document.Numbers());
 
         T Edit(T tracked)
@@ -104,14 +106,21 @@ internal sealed class ResolutionDraft(ReportedWork work, IReadOnlyList<Migration
 
     private static JsonElement ElementOf(JsonObject document) => JsonElement.Parse(document.ToJsonString());
 
+    private bool IsMigrated(ReportedDocument document) => !document.RangesOfBase(_migrations).All(range => range.Admits(document.Present));
+
+    private string? ObstacleOf(ReportedDocument document)
+    {
+        if (work.Work.Overtaken) return "the device has assigned the same member again since";
+        return IsFollower && document.HasOtherGround ? "it builds on another refused change, which must be resolved first" : null;
+    }
+
     private void ExpectPresent(ReportedDocument document) =>
         _operations.Add(ReportedDocument.OperationOf(document.Key, EditStep.JsonOf([Slot.GuardOf(document.Present, string.Empty)])));
 
     private (JsonObject Document, List<JsonObject> Edits)? Merge<T>(ReportedDocument document)
         where T : class
     {
-        var isMigrated = !document.RangesOfBase(_migrations).All(range => range.Admits(document.Present));
-        return isMigrated || (IsFollower && document.HasOtherGround) ? null : document.Merge(EditBetween);
+        return IsMigrated(document) || ObstacleOf(document) is not null ? null : document.Merge(EditBetween);
 
         JsonObject EditBetween(JsonObject before, JsonObject after) => ObjectEdit
             .Run<T>(ElementOf(before), initial: null, _ => Read<T>(document, after), json, PlaceOf(document))
@@ -119,8 +128,12 @@ internal sealed class ResolutionDraft(ReportedWork work, IReadOnlyList<Migration
     }
 
     private OfflineConflict<T> ConflictOf<T>(ReportedDocument document, T present, T? merged)
-        where T : class =>
-        new(document.Key, document.Base is { } start ? Read<T>(document, start) : null, Read<T>(document, document.Mine!), present, merged);
+        where T : class
+    {
+        var start = document.Base is { } known ? Read<T>(document, known) : null;
+        var obstacle = IsMigrated(document) ? "the document was migrated since" : ObstacleOf(document) ?? "a step or a guard does not fit";
+        return new OfflineConflict<T>(document.Key, start, Read<T>(document, document.Mine!), present, merged, obstacle);
+    }
 
     private T Read<T>(ReportedDocument document, JsonObject version) => json.Read<T>(ElementOf(version), PlaceOf(document));
 

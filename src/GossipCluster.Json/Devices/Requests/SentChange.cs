@@ -50,6 +50,13 @@ internal sealed record SentWork(SentRepeat Repeats, IReadOnlyDictionary<string, 
     /// <inheritdoc cref="SentChange.Replaces"/>
     public IReadOnlyList<Hex>? Replaces { get; init; }
 
+    /// <summary>The lines of earlier refused changes that assign the same members. They must be resolved first.</summary>
+    public IReadOnlyList<Hex>? Behind { get; init; }
+
+    /// <summary>True if a later change of the device has assigned the same member, and was applied.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Overtaken { get; init; }
+
     /// <summary>The migrations of its documents that the device knows. A restored bucket can lack them.</summary>
     public IReadOnlyList<Migration>? Migrations { get; init; }
 

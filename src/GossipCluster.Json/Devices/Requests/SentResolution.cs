@@ -18,6 +18,10 @@ internal sealed record SentResolution(
     string Device, Hex Mark, Hex Era, SentWork Work, int Migrations = 0, IReadOnlyList<VersionRange>? Versions = null,
     RawJson? Operations = null)
 {
+    /// <summary>True to only learn whether the change is still open.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OnlyAsks { get; init; }
+
     /// <inheritdoc cref="SyncRequest.Access"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public RawJson Access { get; init; }

@@ -45,7 +45,7 @@ internal sealed class ConflictGroup(StoredBucket stored, IReadOnlyList<Change> c
     public IEnumerable<Step> StepsBeside(List<DocumentConflict> conflicts) =>
         Steps.Where(step => step.Kind == StepKind.Number || !conflicts.Exists(conflict => conflict.Key == step.Key));
 
-    private static IEnumerable<string> AssignedBy(Step step) => step.Kind switch
+    public static IEnumerable<string> AssignedBy(Step step) => step.Kind switch
     {
         StepKind.Edit => PartsOf(step).Where(part => part.Kind is EditKind.Set or EditKind.Remove).Select(part => part.Pointer),
         StepKind.Put => [string.Empty],

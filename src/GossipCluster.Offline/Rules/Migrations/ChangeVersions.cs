@@ -12,10 +12,10 @@ internal sealed class ChangeVersions(StoredBucket stored)
 {
     private IReadOnlyList<Migration> Known => stored.State.Migrations ?? [];
 
-    /// <summary>A creation, a put and a delete do not depend on what the document was before.</summary>
+    /// <summary>A creation and a delete do not depend on what the document was before.</summary>
     public static IEnumerable<string> KeysOf(Change change) => change.Steps
         .DistinctBy(step => step.Key, StringComparer.Ordinal)
-        .Where(step => step.Kind is StepKind.Edit or StepKind.Number)
+        .Where(step => step.Kind is StepKind.Edit or StepKind.Put or StepKind.Number)
         .Select(step => step.Key);
 
     /// <summary>The document that the edits of a change were made on, also if they may create it.</summary>

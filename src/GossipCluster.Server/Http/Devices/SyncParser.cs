@@ -55,7 +55,7 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
 
         resolve = new ResolveChange(new DeviceName(user, sent.Device), sent.Mark.Value, sent.Era.Value, _changes[0])
         {
-            Access = access, KnownMigrations = sent.Migrations,
+            Access = access, KnownMigrations = sent.Migrations, Behind = ValuesOf(work.Behind), OnlyAsks = sent.OnlyAsks,
         };
         return resolve.Complaint is { } complaint ? BadSync(complaint) : null;
     }

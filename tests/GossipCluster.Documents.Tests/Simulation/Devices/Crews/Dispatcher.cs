@@ -89,7 +89,7 @@ internal sealed class Dispatcher(Depot depot, Random random)
         foreach (var reported in way == 0 ? [] : ResolutionDraft.DocumentsOf(work))
         {
             var document = reported with { Present = JsonNode.Parse(image.TextOf(reported.Key)!)!.AsObject() };
-            if (way < 3 && work.Error != "follows-refused") draft.Repeat(document);
+            if (way < 3 && work is { Error: not "follows-refused", Work.Overtaken: false }) draft.Repeat(document);
             else draft.Resolve<WorkOrder>(document, Decide);
         }
 
@@ -121,7 +121,10 @@ internal sealed class Dispatcher(Depot depot, Random random)
             Versions = [.. (sent.Versions ?? []).Select(Translation.ToCore)],
         };
         var device = new DeviceName(work.User, work.Device);
-        return new ResolveChange(device, sent.Mark.Value, sent.Era.Value, change) { KnownMigrations = sent.Migrations };
+        return new ResolveChange(device, sent.Mark.Value, sent.Era.Value, change)
+        {
+            KnownMigrations = sent.Migrations, Behind = [.. (sent.Work.Behind ?? []).Select(id => id.Value)],
+        };
     }
 
     private void Change(string key, string how, Func<WorkOrder, WorkOrder> edit)
