@@ -99,7 +99,7 @@ public sealed class OfflineTransaction
     /// <summary>Deletes a document. It is no error if there is none.</summary>
     public OfflineTransaction Delete(string key) => Add(Step.Delete(key));
 
-    /// <summary>Lets this transaction take the place of a failed change. If the office resolves that too, only one of them counts.</summary>
+    /// <summary>Lets this transaction take the place of a failed change. If the office resolves that too, only one counts.</summary>
     /// <remarks>The commit throws <see cref="InvalidOperationException"/> if the change is no longer listed as failed.</remarks>
     public OfflineTransaction Replacing(FailedChange change)
     {
