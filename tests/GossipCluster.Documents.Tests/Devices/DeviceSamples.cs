@@ -22,5 +22,7 @@ internal static class DeviceSamples
         new ForgetDevice(Till),
         new NoteRestore(),
         new RestoreDevices(1, [new DeviceRecord("epoch"u8.ToArray(), new byte[] { 1, 1 })]),
+        new NoteMigration(new MigrationNote("version", 2, "job/")),
+        new ResolveChange(Till, 7, 0, Change(1) with { Repeats = new RepeatedChange(3, 4, 5) }),
     ];
 }

@@ -21,7 +21,7 @@ public sealed class RetryTests : ClusterTest
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(180);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
 
-    // One fault follows the other, so ids may never settle. A counter keeps only 250,000 of them (docs/start/limits.md#idempotency-keys).
+    // One fault follows the other, so ids may never settle. A counter keeps only 250,000 (docs/reference/caps.md#idempotency-keys).
     private static readonly int CounterCount = Math.Max(16, (Setting("GOSSIPCLUSTER_RETRIES") ?? 0) / 5000);
 
     // A client that waited for the same hanging node three times would miss the window for retries.

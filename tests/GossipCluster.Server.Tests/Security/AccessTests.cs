@@ -50,7 +50,7 @@ public sealed partial class AccessTests(AccessTests.SecretNode shared) : IClassF
             "GET /types/sets/buckets/b/keys", "GET /types/sets/buckets/b/keys/k/replicas", "GET /types/sets/buckets/b/keys/k/watch", "GET /types/sets/buckets/b/watch", "GET /types/sets/buckets/b/props",
             "GET /types/sets/buckets/b/documents/k", "GET /types/sets/buckets/b/devices", "GET /cluster/redis", "GET /cluster/top",
             "POST /types/sets/buckets/b/batch", "GET /types/sets/buckets/b/snapshot", "GET /types/sets/buckets/b/query",
-            "POST /types/sets/buckets/b/query", "GET /types/sets/buckets/b/duplicates",
+            "POST /types/sets/buckets/b/query", "GET /types/sets/buckets/b/duplicates", "GET /types/sets/buckets/b/migrations",
             "POST /batch", "GET /search", "GET /commands", "POST /commands/p/c",
         ];
         var answered = new List<string>();
