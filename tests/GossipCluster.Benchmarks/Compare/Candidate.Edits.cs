@@ -11,7 +11,7 @@ internal sealed partial class Candidate
     private const int KeysPerConnection = 20;
     private const int ElementEdits = 100;
 
-    private Func<string, CancellationToken, Task>? _edit;
+    private readonly Dictionary<string, Func<string, CancellationToken, Task>> _calls = new(StringComparer.Ordinal);
 
     /// <summary>Reports the bytes for a change of one of 1,000 elements. Needs <c>ss</c> of iproute2.</summary>
     public async Task<string> ChangeElementsAsync(CancellationToken cancel)
@@ -54,13 +54,21 @@ internal sealed partial class Candidate
     }
 
     /// <summary>Each connection has its own keys, so no edit has a conflict.</summary>
-    private Task EditAsync(int connection, CancellationToken cancel)
+    private Task CallAsync(string method, int connection, CancellationToken cancel) =>
+        CallOf(method)(Invariant($"{method}-{connection}-{Random.Shared.Next(KeysPerConnection)}"), cancel);
+
+    private Func<string, CancellationToken, Task> CallOf(string method)
     {
-        _edit ??= ClientEdits.Load(_folder, nameof(ClientEdits.OfMember), [.. _cluster.Select(node => node.Url)], _cluster[0].Token);
-        return _edit(Invariant($"{connection}-{Random.Shared.Next(KeysPerConnection)}"), cancel);
+        lock (_calls)
+        {
+            if (_calls.TryGetValue(method, out var loaded)) return loaded;
+
+            _calls[method] = ClientEdits.Load(_folder, method, [.. _cluster.Select(node => node.Url)], _cluster[0].Token);
+            return _calls[method];
+        }
     }
 
     /// <summary>Much of an edit's work is done in the client.</summary>
     private double CpuSecondsOf(Workload workload) =>
-        CpuSeconds() + (workload.Name == Workload.Edit ? Environment.CpuUsage.TotalTime.TotalSeconds : 0);
+        CpuSeconds() + (workload.ClientCall is null ? 0 : Environment.CpuUsage.TotalTime.TotalSeconds);
 }

@@ -171,7 +171,7 @@ internal sealed partial class Candidate : IAsyncDisposable
             List<double> latencies = [];
             while (watch.Elapsed is var start && start < time)
             {
-                if (workload.Name == Workload.Edit) await EditAsync(connection, cancel);
+                if (workload.ClientCall is { } method) await CallAsync(method, connection, cancel);
                 else await SendAsync(connection, workload.Request(_keys), cancel);
                 latencies.Add((watch.Elapsed - start).TotalMilliseconds);
             }

@@ -21,10 +21,21 @@ internal static class ClientEdits
     public static Func<string, CancellationToken, Task> OfElement(Uri[] nodes, string? token) =>
         Of(nodes, token, lines: 1000, order => order.Lines[Random.Shared.Next(order.Lines.Count)].Quantity++);
 
-    private static Func<string, CancellationToken, Task> Of(Uri[] nodes, string? token, int lines, Action<Order> edit)
+    public static Func<string, CancellationToken, Task> OfIncrement(Uri[] nodes, string? token)
+    {
+        var documents = DocumentsOf(nodes, token);
+        return (key, cancel) => documents.IncrementAsync<Order>("edits", key, order => order.Views, cancel: cancel);
+    }
+
+    private static DocumentType DocumentsOf(Uri[] nodes, string? token)
     {
         var options = new GossipClusterClientOptions { Nodes = nodes, Token = token, RequestTimeout = TimeSpan.FromMinutes(1) };
-        var documents = new GossipClusterClient(options).Documents;
+        return new GossipClusterClient(options).Documents;
+    }
+
+    private static Func<string, CancellationToken, Task> Of(Uri[] nodes, string? token, int lines, Action<Order> edit)
+    {
+        var documents = DocumentsOf(nodes, token);
         var initial = new Order { Lines = [.. Enumerable.Range(1, lines).Select(id => new Line { Id = id })] };
         return async (key, cancel) =>
         {

@@ -7,7 +7,6 @@ namespace GossipCluster.Benchmarks.Compare;
 internal sealed record Workload(string Name, int Connections, int OperationsInRequest, Func<int, HttpRequestMessage> Request)
 {
     public const string LargeKey = "large-key";
-    public const string Edit = "edit";
     public const string OneElement = "one-element";
 
     public static IReadOnlyList<Workload> All { get; } =
@@ -16,7 +15,8 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
         new("read", 64, 1, keys => new HttpRequestMessage(HttpMethod.Get, PathOf("counters", keys))),
         new("set-add", 64, 1, keys => Post(PathOf("sets", keys), Invariant($$"""{"add":"element-{{Random.Shared.Next(16):00000000}}"}"""))),
         new("patch", 64, 1, Patch),
-        new(Edit, 16, 1, Increment),
+        new("edit", 16, 1, Increment) { ClientCall = nameof(ClientEdits.OfMember) },
+        new("typed-increment", 16, 1, Increment) { ClientCall = nameof(ClientEdits.OfIncrement) },
         new(OneElement, 0, 1, Increment),
         new("batch", 16, 100, keys => Increments(Enumerable.Range(0, 100).Select(_ => Random.Shared.Next(keys)))),
         new("one-writer", 1, 1, Increment),
@@ -31,6 +31,9 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
 
     /// <summary>The command that is sent to the Redis port of the first node; null for HTTP requests.</summary>
     public string? Command { get; init; }
+
+    /// <summary>The method of <see cref="ClientEdits"/> that makes the calls; null for requests without the .NET client.</summary>
+    public string? ClientCall { get; init; }
 
     public static Workload Named(string name) => All.FirstOrDefault(one => one.Name == name) ?? throw new ArgumentException($"There is no workload '{name}'.", nameof(name));
 
