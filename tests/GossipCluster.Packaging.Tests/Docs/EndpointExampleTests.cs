@@ -32,19 +32,27 @@ public sealed class EndpointExampleTests
         var node = Invariant($"http://127.0.0.1:{cluster.HttpPort}");
         using var client = new GossipClusterClient(node);
         await client.CreateAtomicTypeAsync("service", "document", Cancel);
-        await new DocumentType(client, "service").Transaction("jobs")
+        var service = new DocumentType(client, "service");
+        await service.Transaction("jobs")
             .Put("job/1", new JsonObject { ["assignee"] = "ann" })
             .Put("job/2", new JsonObject { ["assignee"] = "bob", ["formerAssignees"] = new JsonArray("ann") })
             .Put("part/1", new JsonObject())
             .CommitAsync(cancel: Cancel);
 
         var selected = await SyncAsync(node, block: 1, """{"version":2,"device":"d","ranges":[{"prefix":"","tags":[]}]}""");
-        await SyncAsync(node, block: 2, """{"version":2,"device":"d","failed":[{"id":"00000000000000a1","error":"e","operations":[]}]}""");
+        await SyncAsync(node, block: 2, $$$$$"""
+            {"version":3,"device":"d","mark":"{{{{{selected["mark"]}}}}}","era":"{{{{{selected["era"]}}}}}","failed":[
+              {"id":"00000000000000a1","error":"e","operations":[]},
+              {"id":"00000000000000a2","error":"e","operations":[{"key":"job/2","op":{"set":{"/report":"done"}}}],
+               "work":{"repeats":{"id":"00000000000000a2"},"starts":{"job/2":"{}"}}}]}
+            """);
 
         var keys = selected["ranges"]![0]!["documents"]!.AsArray().Select(document => (string?)document!["key"]);
         Assert.Equal(["job/1", "part/1"], keys.Order(StringComparer.Ordinal));
-        var stored = await client.Documents.ReadAsync<JsonObject>("failed-changes", "ann/00000000000000a1", cancel: Cancel);
-        Assert.Equal("""{"error":"e","mayStillArrive":false,"operations":"[]"}""", stored.Value?.ToJsonString());
+        var stored = await service.ReadAsync<JsonObject>("unclear-work", "ann-00000000000000a1", cancel: Cancel);
+        Assert.Equal("""{"error":"e","operations":"[]"}""", stored.Value?.ToJsonString());
+        var reassigned = await service.ReadAsync<JsonObject>("jobs", "job/2", cancel: Cancel);
+        Assert.Equal("done", (string?)reassigned.Value?["report"]);
     }
 
     private static async Task<JsonNode> SyncAsync(string node, int block, string request)
