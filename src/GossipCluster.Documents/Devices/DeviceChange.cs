@@ -36,8 +36,11 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
     /// <summary>The earlier change that this one replaces. Of all that replace it, only one takes effect.</summary>
     public RepeatedChange? Repeats { get; init; }
 
-    /// <summary>If it replaces several changes, the ids of the first ones of the further lines.</summary>
-    public IReadOnlyList<ulong> Replaces { get; init; } = [];
+    /// <summary>If it replaces several changes, the first ones of the further lines.</summary>
+    public IReadOnlyList<RepeatedChange> Replaces { get; init; } = [];
+
+    /// <summary>The ids of the lines that must have taken effect before its steps apply.</summary>
+    public IReadOnlyList<ulong> Behind { get; init; } = [];
 
     /// <summary>The change is refused if one of its documents has another version.</summary>
     public IReadOnlyList<ExpectedVersion> Versions { get; init; } = [];
@@ -48,12 +51,16 @@ public sealed record DeviceChange(ulong Run, long Start, long Number, IReadOnlyL
     /// <summary>The identities for documents that the change creates.</summary>
     public IReadOnlyDictionary<string, uint> Creates { get; init; } = ReadOnlyDictionary<string, uint>.Empty;
 
+    /// <summary>The first changes of all lines that it replaces.</summary>
+    internal IEnumerable<RepeatedChange> Lines => Repeats is { } first ? Replaces.Prepend(first) : [];
+
     internal string? Complaint => this switch
     {
-        { Repeats: { Id: 0 } or { Number: < 0 or > DeviceLimits.NumberMax } } =>
+        _ when Lines.Any(first => first is { Id: 0 } or { Number: < 0 or > DeviceLimits.NumberMax }) =>
             $"A repeat names an id other than 0, and a number from 0 to {DeviceLimits.NumberMax}.",
         { Replaces.Count: > DeviceLimits.ReplacesMax } or { Replaces.Count: > 0, Repeats: null } =>
             $"Only a repeat replaces further changes, at most {DeviceLimits.ReplacesMax}.",
+        { Behind.Count: > DeviceLimits.ReplacesMax } => $"A change can be behind at most {DeviceLimits.ReplacesMax} lines.",
         _ => null,
     };
 

@@ -36,9 +36,9 @@ internal static class DeviceWire
         change => (change, change.Id, change.After, change.Repeats, change.Identities, change.Creates));
 
     private static readonly Form<DeviceChange> ThirdChange = Fields(
-        SecondChange, ListOf(Fixed64, DeviceLimits.ReplacesMax), ListOf(ExpectedVersion.Form),
-        (change, replaces, versions) => change with { Replaces = replaces, Versions = versions },
-        change => (change, change.Replaces, change.Versions));
+        SecondChange, ListOf(Repeated, DeviceLimits.ReplacesMax), ListOf(Fixed64, DeviceLimits.ReplacesMax), ListOf(ExpectedVersion.Form),
+        (change, replaces, behind, versions) => change with { Replaces = replaces, Behind = behind, Versions = versions },
+        change => (change, change.Replaces, change.Behind, change.Versions));
 
     private static readonly Form<SyncDevice> ThirdSync = Fields(
         SecondSyncWith(ThirdChange), Count, ListOf(Fixed64, DeviceLimits.OpenMax),
@@ -51,9 +51,9 @@ internal static class DeviceWire
         one => (one.Device, one.Mark, one.Era, one.Change, one.Access));
 
     private static readonly Form<ResolveChange> Resolving = Fields(
-        Resolution, Count, ListOf(Fixed64), Flag,
-        (one, migrations, behind, onlyAsks) => one with { KnownMigrations = migrations, Behind = behind, OnlyAsks = onlyAsks },
-        one => (one, one.KnownMigrations, one.Behind, one.OnlyAsks));
+        Resolution, Count, Flag,
+        (one, migrations, onlyAsks) => one with { KnownMigrations = migrations, OnlyAsks = onlyAsks },
+        one => (one, one.KnownMigrations, one.OnlyAsks));
 
     private static readonly Form<ListDevices> Listing = Fields(
         OptionalValue(DeviceName.Form), Count, (after, count) => new ListDevices(after, count), list => (list.Previous, list.Count));

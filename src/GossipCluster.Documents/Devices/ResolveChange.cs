@@ -25,9 +25,6 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
     private static readonly ChangeRefusal PartlyRepeated =
         new("partly-repeated", "The change was made of several others, and some of them have taken effect before.");
 
-    private static readonly ChangeRefusal OutOfOrder =
-        new("out-of-order", "An earlier change of the device assigns the same member. Resolve or drop that one first.");
-
     private static readonly ChangeRefusal NewMigration = new(SyncError.Migrated, "A migration of the bucket has begun meanwhile.");
 
     /// <summary>The documents that the change may write.</summary>
@@ -35,9 +32,6 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
 
     /// <inheritdoc cref="SyncDevice.KnownMigrations"/>
     public int KnownMigrations { get; init; }
-
-    /// <summary>The first changes of the lines that must be resolved before the steps apply.</summary>
-    public IReadOnlyList<ulong> Behind { get; init; } = [];
 
     /// <summary>True if it changes nothing, and only returns a refusal that any resolution would get.</summary>
     public bool OnlyAsks { get; init; }
@@ -82,9 +76,9 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
     private ChangeRefusal? RefusalBefore(DeviceMark mark, Repeats repeats, DeviceRoster roster)
     {
         if (repeats.HasAnyOf(Change)) return repeats.HasAllOf(Change) ? ChangeRefusal.Repeated : PartlyRepeated;
-        if (mark.Era != Era && MayHaveForgotten(mark.Outcomes, Change.Repeats!)) return Uncertain;
+        if (mark.Era != Era && Change.Lines.Any(first => MayHaveForgotten(mark.Outcomes, first))) return Uncertain;
         if (Change.Steps.Count == 0) return Change.Refusal;
-        if (!Behind.All(repeats.Has)) return OutOfOrder;
+        if (repeats.RefuseEarly(Change) is { } early) return early;
 
         return KnownMigrations != roster.Migrations.Count ? NewMigration : null;
     }

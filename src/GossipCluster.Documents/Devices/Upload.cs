@@ -26,7 +26,9 @@ internal sealed class Upload(BucketDraft bucket, DeviceRoster roster, SyncDevice
 
             // Whether a change is too large must not depend on the changes that travel with it.
             bucket.Work = 0;
-            var refusal = _repeats.HasAnyOf(change) ? ChangeRefusal.Repeated : change.Refusal ?? await Apply(change);
+            var refusal = _repeats.HasAnyOf(change)
+                ? ChangeRefusal.Repeated
+                : change.Refusal ?? _repeats.RefuseEarly(change) ?? await Apply(change);
             if (bucket.LacksIndex) break;
 
             mark.Add(change, refusal);

@@ -35,7 +35,7 @@ internal static class RequestJson
     public static Sent.SentWork WorkOf(Rules.Change failed, IReadOnlyDictionary<string, string?> starts) =>
         new(MessageOf(failed.FirstOfLine()), starts)
         {
-            Replaces = UnlessEmpty(failed.Replaces ?? [], id => new Hex(id)),
+            Replaces = UnlessEmpty(failed.Replaces ?? [], MessageOf),
             Identities = MessageOf(failed.Identities),
             Creates = MessageOf(failed.Creates),
         };
@@ -68,7 +68,8 @@ internal static class RequestJson
         Id = UnlessZero(change.Id),
         After = UnlessZero(change.After),
         Repeats = change.Repeats is { } first ? MessageOf(first) : null,
-        Replaces = UnlessEmpty(change.Replaces, id => new Hex(id)),
+        Replaces = UnlessEmpty(change.Replaces, MessageOf),
+        Behind = UnlessEmpty(change.Behind, id => new Hex(id)),
         Versions = change.Versions is [] ? null : change.Versions,
         Identities = MessageOf(change.Identities),
         Creates = MessageOf(change.Creates),

@@ -53,7 +53,9 @@ internal sealed record SentChange(
 
     public RepeatedChange? Repeats { get; init; }
 
-    public IReadOnlyList<ulong> Replaces { get; init; } = [];
+    public IReadOnlyList<RepeatedChange> Replaces { get; init; } = [];
+
+    public IReadOnlyList<ulong> Behind { get; init; } = [];
 
     public IReadOnlyList<VersionRange> Versions { get; init; } = [];
 

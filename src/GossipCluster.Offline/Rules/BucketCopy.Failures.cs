@@ -28,7 +28,7 @@ internal sealed partial class BucketCopy
 
         var repeat = Draft(failed.Steps, now, [failed]);
         if (failed.Refusal?.Error == Refusal.Repeated)
-            repeat = repeat with { Repeats = null, Replaces = null, LostPlace = null, IsDone = false };
+            repeat = repeat with { Repeats = null, Replaces = null, Awaits = null, LostPlace = null, IsDone = false };
         return Enqueue(repeat, [failed]);
     }
 
@@ -72,8 +72,9 @@ internal sealed partial class BucketCopy
     /// <exception cref="GossipClusterException">The steps do not fit the documents that the device shows.</exception>
     public Change? Resolve(IReadOnlyList<Change> failed, IReadOnlyList<Step> steps, DateTimeOffset now, IEnumerable<LeftPart>? left = null)
     {
-        var rests = new Remainders(Stored).Of(left is not null && _rules.KeepsRemainders ? left : []);
-        if (steps.All(step => step.OnlyDefaults))
+        var hasResult = !steps.All(step => step.OnlyDefaults);
+        var rests = new Remainders(Stored, hasResult).Of(left is not null && _rules.KeepsRemainders ? left : []);
+        if (!hasResult)
         {
             Dismiss(failed, isResolved: true, rests);
             return null;
@@ -82,6 +83,10 @@ internal sealed partial class BucketCopy
         var attempt = Draft(steps, now, failed) with { Attempts = failed.Max(change => change.Attempts) + 1 };
         if (failed is [{ IsParked: true } parked])
             attempt = attempt with { AtRestore = parked.AtRestore, MadeAt = parked.MadeAt, Behind = parked.Behind };
+
+        if (rests.Count > 0 && Version > 2 && State.SendsReports && _rules.RemaindersAwaitResults)
+            (attempt, rests) = Remainders.Ordered(attempt, rests);
+        if (ChangeLimits.Check(attempt) is { } excess) throw excess.ToException();
 
         Enqueue(attempt, failed, rests);
         LastAttemptId = attempt.Id;

@@ -136,6 +136,7 @@ internal sealed partial class BucketCopy
             After = _rules.NamesIds ? change.After : 0,
             Repeats = _rules.NamesRepeats ? change.Repeats : null,
             Replaces = Version > 2 && _rules is { NamesRepeats: true, NamesAllReplaced: true } ? change.Replaces ?? [] : [],
+            Behind = Version > 2 ? change.Awaits ?? [] : [],
             Versions = _rules.NamesVersions ? Stored.Versions.RangesOf(change) : [],
             Identities = _rules.NamesIdentities ? change.Identities : null,
             Creates = change.Creates,

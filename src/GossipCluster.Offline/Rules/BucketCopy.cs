@@ -175,7 +175,8 @@ internal sealed partial class BucketCopy
         if (!replaced.All(Stored.Versions.MayRepeat)) throw Refusal.OtherVersion.ToException();
 
         var steps = Prepare(asked, putsCreate: replaced is []);
-        ulong[] further = [.. replaced.SelectMany(failed => failed.Lines()).Distinct().Skip(1)];
+        RepeatedChange[] firsts = [.. replaced.SelectMany(failed => failed.Firsts()).DistinctBy(first => first.Id)];
+        ulong[] awaited = [.. replaced.SelectMany(failed => failed.Awaits ?? []).Except(firsts.Select(first => first.Id))];
         long[] follows = _rules.FollowsCreations ? [.. asked.Zip(steps, BasesOf).SelectMany(ids => ids).Distinct()] : [];
         var change = _lastOfRun is { } last
             ? new Change(LastId + 1, last.Run, last.Start, last.Number + 1, now, steps, follows) { After = last.UniqueId }
@@ -185,10 +186,11 @@ internal sealed partial class BucketCopy
         {
             UniqueId = ChangeIds.Of(change, _random()),
             Starts = Stored.Starts.ForNew(change, Read),
-            Repeats = replaced is [var first, ..] ? first.FirstOfLine() : null,
-            Replaces = further is [] ? null : further,
-            LostPlace = replaced is [] ? null : replaced[0].LostPlace,
-            IsDone = replaced is [{ IsDone: true }, ..],
+            Repeats = firsts.FirstOrDefault(),
+            Replaces = firsts is [_, _, ..] ? firsts[1..] : null,
+            Awaits = awaited is [] ? null : awaited,
+            LostPlace = replaced.Select(failed => failed.LostPlace).FirstOrDefault(place => place is not null),
+            IsDone = replaced.Any(failed => failed.IsDone),
             IsMerged = replaced is [_, _, ..] or [{ IsMerged: true }],
             AtRestore = State.IsRecovering ? AtRestore.Waiting : AtRestore.None,
         };

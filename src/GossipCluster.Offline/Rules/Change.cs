@@ -53,7 +53,10 @@ internal sealed record Change(
     public Change? LostPlace { get; init; }
 
     /// <summary>The first changes of the further lines that it replaces. Null in a file of version 0.6.</summary>
-    public IReadOnlyList<ulong>? Replaces { get; init; }
+    public IReadOnlyList<RepeatedChange>? Replaces { get; init; }
+
+    /// <summary>The lines that must have taken effect before it: see <see cref="Conflicts.Remainders"/>.</summary>
+    public IReadOnlyList<ulong>? Awaits { get; init; }
 
     /// <summary>The versions of the documents that it was made on, unless they were 0. Only migrated members are listed.</summary>
     public IReadOnlyList<DocumentVersion>? Versions { get; init; }
@@ -121,8 +124,11 @@ internal sealed record Change(
     public RepeatedChange FirstOfLine() =>
         Repeats ?? (State == ChangeState.Uncertain ? new RepeatedChange(SharedId()) : new RepeatedChange(SharedId(), Run, Number));
 
-    /// <summary>The ids of the first changes of all lines that it stands for.</summary>
-    public IEnumerable<ulong> Lines() => (Replaces ?? []).Prepend(FirstOfLine().Id);
+    /// <summary>The first changes of all lines that it stands for.</summary>
+    public IEnumerable<RepeatedChange> Firsts() => (Replaces ?? []).Prepend(FirstOfLine());
+
+    /// <summary>The ids of the <see cref="Firsts"/>.</summary>
+    public IEnumerable<ulong> Lines() => Firsts().Select(first => first.Id);
 
     /// <summary>Just what is needed to find it in a mark.</summary>
     public Change Place() => new(Id, Run, Start, Number, MadeAt, Steps: [], Follows: []) { UniqueId = UniqueId, After = After };

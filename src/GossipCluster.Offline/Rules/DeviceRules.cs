@@ -46,6 +46,9 @@ internal sealed record DeviceRules
     /// <summary>Otherwise the steps that have no place in the result of a handler vanish.</summary>
     public bool KeepsRemainders { get; init; } = true;
 
+    /// <summary>Otherwise such steps count twice if the web application resolves both them and the whole change.</summary>
+    public bool RemaindersAwaitResults { get; init; } = true;
+
     /// <summary>Otherwise an acknowledged change is not shown until its documents arrive.</summary>
     public bool KeepsStepsUntilDownload { get; init; } = true;
 

@@ -63,22 +63,23 @@ public sealed class DeviceFormsTests
         const string OfNote = "0176 02 016A";
         const string Zero = "0000000000000000";
         const string OfChange = $"0100000000000000 01 02 00 00 00 {Zero} {Zero} 01 0300000000000000 0400000000000000 05 00 00 "
-            + "01 0600000000000000 01 0161 0176 01FFFFFFFFFFFFFFFF 00";
+            + "01 0600000000000000 0700000000000000 08 01 0900000000000000 01 0161 0176 01FFFFFFFFFFFFFFFF 00";
         const string OfAccess = "00 00 00 00";
         const string OfSync = $"{OfName} 01 {OfChange} 00 01 0700000000000000 00 0100 00 64 03 {OfAccess} {Zero} {Zero} {Zero} {Zero} 00";
         const string OfReply = $"00 0600000000000000 07 08 00 00 00 00 {Zero} 0100000000000000 00";
         var note = new MigrationNote("v", 2, "j");
         var change = new DeviceChange(1, 1, 2, [])
         {
-            Repeats = new RepeatedChange(3, 4, 5), Replaces = [6], Versions = [new ExpectedVersion("a", "v", From: -1, Below: null)],
+            Repeats = new RepeatedChange(3, 4, 5), Replaces = [new RepeatedChange(6, 7, 8)], Behind = [9],
+            Versions = [new ExpectedVersion("a", "v", From: -1, Below: null)],
         };
         var sync = new SyncDevice(Till, [change], []) { Version = 3, Mark = 7, Epoch = 0, KnownMigrations = 1, Open = [8] };
-        var resolve = new ResolveChange(Till, 7, 0, change) { KnownMigrations = 2, Behind = [0], OnlyAsks = true };
+        var resolve = new ResolveChange(Till, 7, 0, change) { KnownMigrations = 2, OnlyAsks = true };
         var reply = new DeviceReply(DeviceStatus.Ok, 6, 7, 8, Outcomes: null, []) { Origin = 1, Migrations = [note], Resolved = [8] };
 
         AssertForm(OperationForm, sync, $"F807 {OfSync} 01 01 0800000000000000");
         AssertForm(OperationForm, new NoteMigration(note), $"F808 01 {OfNote}");
-        AssertForm(OperationForm, resolve, $"F809 {OfName} 0700000000000000 {Zero} {OfChange} {OfAccess} 02 01 {Zero} 01");
+        AssertForm(OperationForm, resolve, $"F809 {OfName} 0700000000000000 {Zero} {OfChange} {OfAccess} 02 01");
         AssertForm(DeviceResults.SyncForm, reply, $"03 {OfReply} 01 01 {OfNote} 01 0800000000000000");
         AssertForm(DeviceResults.Migrations, new MigrationList([note]), $"01 05 07 01 01 {OfNote}");
         AssertForm(DeviceResults.Resolution, new Resolution(new ChangeRefusal("e", "m")), "01 05 05 01 0165 016D");

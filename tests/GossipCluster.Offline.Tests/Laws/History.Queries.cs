@@ -28,24 +28,10 @@ internal sealed partial class History<T, TOlder>
         foreach (var key in Keys)
         {
             var isFound = found.Any(one => one.Key == key);
-            if (Meets(holds, await ReadAsync(key), _sources[key]) is not { } meets) continue;
-
+            var meets = holds(await ReadAsync(key));
             var isKnown = _sources[key] == Source.Own || (_sources[key] == Source.Older && readsAsStored);
             if (isFound && !meets) throw new BrokenLawException($"A query of {trait} returns {key}, which does not meet its condition.");
             if (!isFound && meets && isKnown) throw new BrokenLawException($"A query of {trait} misses {key}.");
-        }
-    }
-
-    /// <summary>Null if plain C# has no answer, because a getter of the class needs a member that the imported document lacks.</summary>
-    private static bool? Meets(Func<T, bool> holds, T document, Source source)
-    {
-        try
-        {
-            return holds(document);
-        }
-        catch (NullReferenceException) when (source == Source.Import)
-        {
-            return null;
         }
     }
 }

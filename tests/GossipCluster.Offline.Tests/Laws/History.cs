@@ -54,7 +54,7 @@ internal sealed partial class History<T, TOlder>
         }
         catch (Exception broken) when (broken is not OperationCanceledException)
         {
-            var law = broken is BrokenLawException ? broken.Message : $"The class cannot use its document: {broken.Message}";
+            var law = broken is BrokenLawException ? broken.Message : $"The class cannot use its document: {broken}";
             return string.Join("\n  ", _log.Prepend(law));
         }
     }

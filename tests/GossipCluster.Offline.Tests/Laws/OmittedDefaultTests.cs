@@ -33,6 +33,38 @@ public sealed class OmittedDefaultTests : DeviceTest
         Assert.Equal("guard-failed", Assert.Single(shop.FailedChanges()).Error);
     }
 
+    [Fact]
+    public async Task A_merge_resets_a_member_that_was_renamed_meanwhile()
+    {
+        await StoreAsync("k", """{"Left":1,"Weight":1}""");
+        var shop = await StartSyncedAsync(options: new() { SyncsInBackground = false, JsonOptions = Omitting });
+        shop.OnConflict<Box>(conflict => conflict.Merged);
+        await shop.EditAsync<Box>("k", box => box with { Left = 0 }, cancel: Cancel);
+        await Cluster.With(Omitting).EditAsync<Box>("shop", "k", box => box with { Weight = 2 }, cancel: Cancel);
+
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal(new Box(Left: 0, Weight: 2), (await Cluster.With(Omitting).ReadAsync<Box>("shop", "k", cancel: Cancel)).Value);
+    }
+
+    [Fact]
+    public async Task A_query_needs_no_struct_without_its_initial_values()
+    {
+        var shop = await StartSyncedAsync(options: new() { SyncsInBackground = false, JsonOptions = Omitting });
+        await shop.PutAsync("k", new Desk(new Owner { Name = "ann" }), cancel: Cancel);
+
+        Assert.Equal(1, await shop.Query<Desk>().Where(desk => desk.Owner.Login == "ANN").CountAsync(Cancel));
+    }
+
+    private sealed record Desk(Owner Owner);
+
+    private record struct Owner()
+    {
+        public string Name { get; init; } = string.Empty;
+
+        public readonly string Login => Name.ToUpperInvariant();
+    }
+
     private sealed record Box(int Left = 0, int Weight = 0)
     {
         public Label Label { get; init; } = new();

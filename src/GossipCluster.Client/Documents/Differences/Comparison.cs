@@ -114,7 +114,10 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
 
             CompareValues(stored.PlaceOf(name, place), old, Snapshot.Missing);
             NoteSpelling(place, stored, name, old);
-            foreach (var hidden in stored.HiddenSpellingsOf(name).Where(other => !after.Members.ContainsKey(other)))
+            // Another edit may give the member the spelling of its class, before a merge repeats this step.
+            string[] renamed = old.Member is not null && stored.Find(name).Name != name ? [name] : [];
+            var spellings = stored.HiddenSpellingsOf(name).Union(renamed, StringComparer.Ordinal);
+            foreach (var hidden in spellings.Where(other => !after.Members.ContainsKey(other)))
                 plan.Remove(place.Member(hidden, value: default));
         }
 

@@ -110,6 +110,9 @@ internal static class MissingMembers
             JsonIgnoreCondition.WhenWritingNull when zero is null => true,
             _ => member.Property.ShouldSerialize is not null,
         };
-        return omits && (zero is null || !member.IsCollection) ? JsonSerializer.SerializeToElement(zero, member.Contract) : default;
+        if (!omits || (zero is not null && member.IsCollection)) return default;
+
+        // A computed member of a struct can throw without its initial values.
+        return ClassSamples.OrNull<object>(() => JsonSerializer.SerializeToElement(zero, member.Contract)) as JsonElement? ?? default;
     }
 }

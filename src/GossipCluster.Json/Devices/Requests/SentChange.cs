@@ -20,12 +20,15 @@ internal sealed record SentChange(
     public IReadOnlyDictionary<string, ShortHex>? Creates { get; init; }
 
     /// <summary>The first changes of the further lines that it replaces, beside that of <see cref="Repeats"/>.</summary>
-    public IReadOnlyList<Hex>? Replaces { get; init; }
+    public IReadOnlyList<SentRepeat>? Replaces { get; init; }
+
+    /// <summary>The lines that must have taken effect before it.</summary>
+    public IReadOnlyList<Hex>? Behind { get; init; }
 
     /// <summary>The versions that its documents must have.</summary>
     public IReadOnlyList<VersionRange>? Versions { get; init; }
 
-    public bool FitsVersion2() => this is { Replaces: null, Versions: null };
+    public bool FitsVersion2() => this is { Replaces: null, Behind: null, Versions: null };
 
     public bool FitsVersion1() => this is { Id: null, After: null, Repeats: null, Identities: null, Creates: null };
 }
@@ -48,9 +51,9 @@ internal sealed record SentFailure(
 internal sealed record SentWork(SentRepeat Repeats, IReadOnlyDictionary<string, string?> Starts)
 {
     /// <inheritdoc cref="SentChange.Replaces"/>
-    public IReadOnlyList<Hex>? Replaces { get; init; }
+    public IReadOnlyList<SentRepeat>? Replaces { get; init; }
 
-    /// <summary>The lines of earlier refused changes that assign the same members. They must be resolved first.</summary>
+    /// <summary>The lines that must take effect first, such as those of earlier refused changes that assign the same members.</summary>
     public IReadOnlyList<Hex>? Behind { get; init; }
 
     /// <summary>True if a later change of the device has assigned the same member, and was applied.</summary>

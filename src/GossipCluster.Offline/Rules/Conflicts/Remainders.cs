@@ -4,8 +4,20 @@ using GossipCluster.Offline.Protocol;
 namespace GossipCluster.Offline.Rules.Conflicts;
 
 /// <summary>Makes failed changes of the steps that the result of a handler lacks, so that no work vanishes.</summary>
-internal sealed class Remainders(StoredBucket stored)
+/// <remarks>
+/// The web application may have the report of the whole change, which must exclude its remainder. So a remainder takes effect only after
+/// the result, which has the line of the whole change. Without a result, the remainder has that line itself.
+/// </remarks>
+internal sealed class Remainders(StoredBucket stored, bool hasResult)
 {
+    /// <summary>Gives the result one further line for each remainder, and lets the remainder wait for that line.</summary>
+    public static (Change Result, List<Change> Rests) Ordered(Change result, List<Change> rests)
+    {
+        var lines = rests.ConvertAll(rest => new RepeatedChange(ChangeIds.Mix(rest.UniqueId, "result")));
+        var waiting = rests.Zip(lines, (rest, line) => rest with { Awaits = [line.Id] });
+        return (result with { Replaces = [.. result.Replaces ?? [], .. lines] }, [.. waiting]);
+    }
+
     /// <summary>One for each change that has such parts. They have no places in the outbox yet.</summary>
     public List<Change> Of(IEnumerable<LeftPart> left) =>
         [.. left.GroupBy(part => part.Write.Change.Id).OrderBy(parts => parts.Key).Select(RemainderOf)];
@@ -21,15 +33,22 @@ internal sealed class Remainders(StoredBucket stored)
 
         // Two copies of the file derive the same id, so their repeats count once.
         var id = ChangeIds.Mix(whole.FirstOfLine().Id, string.Concat(steps.Select(step => step.Json)));
-        return new Change(Id: 0, whole.Run, whole.Start, whole.Number, whole.MadeAt, steps, Follows: [])
+        var rest = new Change(Id: 0, whole.Run, whole.Start, whole.Number, whole.MadeAt, steps, Follows: [])
         {
             State = ChangeState.Refused,
             Refusal = Refusal.LeftOut,
             UniqueId = id,
             Repeats = new RepeatedChange(id),
+            Awaits = whole.Awaits,
             Attempts = Change.AttemptsMax,
+            Versions = whole.Versions?.Where(version => keys.Contains(version.Key)).ToList(),
             Identities = whole.Identities?.Where(named => keys.Contains(named.Key)).ToDictionary(StringComparer.Ordinal),
             Starts = whole.Starts is null ? null : keys.ToDictionary(key => key, StartOf, StringComparer.Ordinal),
+        };
+        return hasResult ? rest : rest with
+        {
+            Repeats = whole.FirstOfLine(), Replaces = whole.Replaces, LostPlace = whole.LostPlace, IsDone = whole.IsDone,
+            IsMerged = whole.IsMerged,
         };
 
         StartDocument StartOf(string key) => new(stored.Starts.Of(whole, key)?.ToJsonString());

@@ -39,7 +39,7 @@ internal sealed class ReportedWorks(StoredBucket stored)
     /// <summary>For each assigned member, the last earlier change that assigns it too. Resolved later, it would undo this one.</summary>
     private List<Hex> Behind(Change failed)
     {
-        List<Hex> lines = [];
+        List<Hex> lines = [.. (failed.Awaits ?? []).Select(id => new Hex(id))];
         var open = AssignedBy(failed).ToList();
         var earlier = stored.Outbox.Failed.Values.TakeWhile(change => change.Id < failed.Id).Reverse().TakeWhile(_ => open.Count > 0);
         foreach (var change in earlier.Where(MayResolve))

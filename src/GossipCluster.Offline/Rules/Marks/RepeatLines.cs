@@ -47,10 +47,22 @@ internal sealed class RepeatLines
 
         // A repeat must not count as done because another change with that number was applied.
         if (_numberless.TryGetValue(first, out var place)) change = change with { Repeats = new RepeatedChange(first), LostPlace = place };
-        if (_applied.Contains(first) && change.Repeats is not null) change = change with { IsDone = true };
-        if (!_doubted.Contains(first) || change.IsDone || KeptChange.IsRefusal(change)) return change;
+        change = WithoutLostNumbers(change);
+        if (_applied.Overlaps(change.Lines()) && change.Repeats is not null) change = change with { IsDone = true };
+        if (!_doubted.Overlaps(change.Lines()) || change.IsDone || KeptChange.IsRefusal(change)) return change;
 
         return change.HasFailed ? change.AsUncertain() with { IsParked = false } : change with { Refusal = Refusal.Uncertain };
+    }
+
+    /// <summary>Returns the same instance unless one of its further lines has lost its number.</summary>
+    private Change WithoutLostNumbers(Change change)
+    {
+        if (change.Replaces?.FirstOrDefault(HasLostNumber) is not { } lost) return change;
+
+        var further = change.Replaces.Select(first => HasLostNumber(first) ? new RepeatedChange(first.Id) : first);
+        return change with { Replaces = [.. further], LostPlace = change.LostPlace ?? _numberless[lost.Id] };
+
+        bool HasLostNumber(RepeatedChange first) => first.Number > 0 && _numberless.ContainsKey(first.Id);
     }
 
     private void Note(Change first, Verdict verdict)

@@ -75,7 +75,7 @@ internal sealed class RestoredMark
     {
         var keptById = _changes.ToLookup(change => change.SharedId());
         var repeatable = _changes.Where(change => change.Repeats is not null).Concat(_stored.Outbox.Failed.Values);
-        return repeatable.Select(change => change.FirstOfLine()).Where(first => first.Number > 0 && MayBeApplied(first));
+        return repeatable.SelectMany(change => change.Firsts()).Where(first => first.Number > 0 && MayBeApplied(first));
 
         bool MayBeApplied(RepeatedChange first)
         {

@@ -49,13 +49,13 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
         var change = new SentChange(Run: default, Start: 0, Number: 0, sent.Operations?.In(body.Bytes))
         {
             Repeats = work.Repeats, Replaces = work.Replaces, Identities = work.Identities, Creates = work.Creates,
-            Versions = sent.Versions,
+            Behind = work.Behind, Versions = sent.Versions,
         };
         if (AddChanges([change], isExtended: true) is { } noMemory) return noMemory;
 
         resolve = new ResolveChange(new DeviceName(user, sent.Device), sent.Mark.Value, sent.Era.Value, _changes[0])
         {
-            Access = access, KnownMigrations = sent.Migrations, Behind = ValuesOf(work.Behind), OnlyAsks = sent.OnlyAsks,
+            Access = access, KnownMigrations = sent.Migrations, OnlyAsks = sent.OnlyAsks,
         };
         return resolve.Complaint is { } complaint ? BadSync(complaint) : null;
     }
@@ -77,12 +77,16 @@ internal sealed class SyncParser(StoreGateway gateway, SharedBucket bucket, Requ
             Needs = sent.Needs ?? [],
             Id = sent.Id?.Value ?? 0,
             After = sent.After?.Value ?? 0,
-            Repeats = sent.Repeats is { } first ? new RepeatedChange(first.Id.Value, first.Run?.Value ?? 0, first.Number ?? 0) : null,
+            Repeats = sent.Repeats is { } first ? LineOf(first) : null,
             Identities = IdentitiesOf(sent.Identities),
             Creates = IdentitiesOf(sent.Creates),
-            Replaces = ValuesOf(sent.Replaces),
+            Replaces = [.. (sent.Replaces ?? []).Select(LineOf)],
+            Behind = ValuesOf(sent.Behind),
             Versions = sent.Versions?.Select(one => new ExpectedVersion(one.Key, one.Member, one.From, one.Below)).ToList() ?? [],
         };
+
+    /// <summary>A null in a list becomes the id 0, which is refused.</summary>
+    private static RepeatedChange LineOf(SentRepeat? first) => new(first?.Id.Value ?? 0, first?.Run?.Value ?? 0, first?.Number ?? 0);
 
     private static ReadOnlyDictionary<string, uint> IdentitiesOf(IReadOnlyDictionary<string, ShortHex>? sent) => sent is null
         ? ReadOnlyDictionary<string, uint>.Empty

@@ -46,7 +46,8 @@ internal static class Translation
         {
             Needs = sent.Needs, Refusal = refusal, Id = sent.Id, After = sent.After,
             Repeats = sent.Repeats is { } first ? new RepeatedChange(first.Id, first.Run, first.Number) : null,
-            Replaces = sent.Replaces,
+            Replaces = [.. sent.Replaces.Select(further => new RepeatedChange(further.Id, further.Run, further.Number))],
+            Behind = sent.Behind,
             Versions = [.. sent.Versions.Select(ToCore)],
             Identities = sent.Identities ?? ReadOnlyDictionary<string, uint>.Empty,
             Creates = sent.Creates ?? ReadOnlyDictionary<string, uint>.Empty,

@@ -28,4 +28,7 @@ public enum CrewMutant
 
     /// <summary>A merge drops the steps whose elements are gone.</summary>
     NoRemainders,
+
+    /// <summary>The steps that a handler has left out can take effect beside the whole change.</summary>
+    RemaindersAlone,
 }

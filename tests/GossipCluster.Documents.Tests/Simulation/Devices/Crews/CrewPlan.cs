@@ -31,6 +31,7 @@ internal sealed record CrewPlan(CrewMutant Mutant, bool HasConflicts, bool HasRe
         NamesAllReplaced = Mutant != CrewMutant.OnlyFirstNamed,
         KeepsResolvedChanges = Mutant != CrewMutant.ResolvedDropped,
         KeepsRemainders = Mutant != CrewMutant.NoRemainders,
+        RemaindersAwaitResults = Mutant != CrewMutant.RemaindersAlone,
     };
 
     public static CrewPlan Of(Random random, CrewMutant mutant) =>

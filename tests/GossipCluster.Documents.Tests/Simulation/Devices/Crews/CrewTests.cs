@@ -13,9 +13,10 @@ public sealed class CrewTests
         [CrewMutant.KeptWithoutVersions] = (KnowsVersion, 28),
         [CrewMutant.RepeatsAcrossVersions] = (RightForm, 0),
         [CrewMutant.OnlyFirstNamed] = (CountsOnce, 185),
-        [CrewMutant.ResolutionsForgotten] = (CountsOnce, 2),
+        [CrewMutant.ResolutionsForgotten] = (CountsOnce, 4),
         [CrewMutant.ResolvedDropped] = (NothingVanishes, 62),
         [CrewMutant.NoRemainders] = (NothingVanishes, 6),
+        [CrewMutant.RemaindersAlone] = (CountsOnce, 1_015_867),
     };
 
     public static TheoryData<CrewMutant> Mutants => [.. Enum.GetValues<CrewMutant>().Skip(1)];
@@ -23,6 +24,12 @@ public sealed class CrewTests
     [Fact]
     public void Work_counts_once_in_the_right_form_or_stays_listed() =>
         Seeds.Run(Seeds.AreLong ? 300 : 100, All, (seed, trace) => new CrewRun(seed, trace: trace));
+
+    /// <summary>A restore brings back a change that a merged one has replaced, or the office resolves a change and its remainder.</summary>
+    [Theory]
+    [InlineData(1_015_489)]
+    [InlineData(1_018_368)]
+    public void A_change_and_its_parts_count_once(int seed) => new CrewRun(seed).Run();
 
     [Theory]
     [MemberData(nameof(Mutants))]

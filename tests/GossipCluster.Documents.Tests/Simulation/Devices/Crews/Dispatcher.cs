@@ -112,19 +112,18 @@ internal sealed class Dispatcher(Depot depot, Random random)
     private static ResolveChange ToCore(ReportedWork work, SentResolution sent)
     {
         var operations = sent.Operations is { } json ? JsonNode.Parse(json.Bytes.Span)!.AsArray() : [];
-        var first = sent.Work.Repeats;
         BatchStep[] steps = [.. operations.Select(operation => StepOf((string)operation!["key"]!, operation["op"]!.AsObject()))];
         var change = new DeviceChange(Run: 0, Start: 0, Number: 0, steps)
         {
-            Repeats = new RepeatedChange(first.Id.Value, first.Run?.Value ?? 0, first.Number ?? 0),
-            Replaces = [.. (sent.Work.Replaces ?? []).Select(id => id.Value)],
+            Repeats = LineOf(sent.Work.Repeats),
+            Replaces = [.. (sent.Work.Replaces ?? []).Select(LineOf)],
+            Behind = [.. (sent.Work.Behind ?? []).Select(id => id.Value)],
             Versions = [.. (sent.Versions ?? []).Select(Translation.ToCore)],
         };
         var device = new DeviceName(work.User, work.Device);
-        return new ResolveChange(device, sent.Mark.Value, sent.Era.Value, change)
-        {
-            KnownMigrations = sent.Migrations, Behind = [.. (sent.Work.Behind ?? []).Select(id => id.Value)],
-        };
+        return new ResolveChange(device, sent.Mark.Value, sent.Era.Value, change) { KnownMigrations = sent.Migrations };
+
+        static RepeatedChange LineOf(SentRepeat first) => new(first.Id.Value, first.Run?.Value ?? 0, first.Number ?? 0);
     }
 
     private void Change(string key, string how, Func<WorkOrder, WorkOrder> edit)
