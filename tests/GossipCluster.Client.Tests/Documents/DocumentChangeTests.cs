@@ -83,9 +83,10 @@ public sealed class DocumentChangeTests
     [Fact]
     public async Task An_object_is_set_whole_unless_it_is_too_large()
     {
+        // If a member were missing whose initial value reads the clock, a tick during the call would rewrite the document.
         var requests = await RequestsOfAsync(
             documents => documents.UpdateAsync<Ticket>("b", "k", change => change.Set(one => one.Reply, new("a")), cancel: Cancel),
-            Empty,
+            ScriptedServer.Answer("200 OK", """{"value":{"due":"2030-01-01","month":1,"seconds":1}}"""),
             Refusal(413, "operation-too-large"),
             Done);
 

@@ -184,7 +184,8 @@ public sealed partial class MigrationTests : IDisposable
     private static Product ToCents(Product product) =>
         product.Price < 0 ? throw new InvalidDataException("negative") : product with { Price = product.Price * 100 };
 
-    private static bool IsWrite(string request) => request.StartsWith("POST", StringComparison.Ordinal);
+    private static bool IsWrite(string request) =>
+        request.StartsWith("POST", StringComparison.Ordinal) && !request.Contains("/migrations", StringComparison.Ordinal);
 
     private GossipClusterClient BeforeEachWrite(Func<Task> other) => Interception.ClientOf(_node, async (request, send) =>
     {
