@@ -48,7 +48,9 @@ internal sealed class Laptop : IAsyncDisposable
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             var response = await base.SendAsync(request, cancellationToken);
-            if (!LosesReplies) return response;
+
+            // An older endpoint first refuses the version of the protocol.
+            if (!LosesReplies || !response.IsSuccessStatusCode) return response;
 
             response.Dispose();
             throw new HttpRequestException("The reply is lost.");
