@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace GossipCluster.Json.Conditions;
 
 /// <summary>A condition on the key and the JSON of a document.</summary>
-internal abstract record Condition
+internal abstract partial record Condition
 {
     private Condition()
     {
@@ -22,6 +22,17 @@ internal abstract record Condition
         Not not => not.Inner.Weight,
         AnyElement any => any.Inner.Weight,
         _ => 1,
+    };
+
+    /// <summary>True if nodes of 0.6 cannot read it.</summary>
+    public bool IsComputed => this switch
+    {
+        All all => Array.Exists(all.Parts, part => part.IsComputed),
+        Either either => Array.Exists(either.Parts, part => part.IsComputed),
+        Not not => not.Inner.IsComputed,
+        AnyElement any => any.Inner.IsComputed,
+        Test test => test.Operand.IsComputed,
+        _ => true,
     };
 
     /// <summary>The members that it reads.</summary>
@@ -73,6 +84,9 @@ internal abstract record Condition
         All all => !AnyHas(false, all.Parts, tested),
         Either either => AnyHas(true, either.Parts, tested),
         AnyElement any => tested.TextsOf(any.List).Exists(text => text.IsEmpty ? any.HoldsIfMissing : any.HoldsIn(text)),
+        HasText { Operand.Member: { } member } inner => tested.TextsOf(member).Exists(inner.HoldsIn),
+        HasText inKey => tested.ValuesOf(inKey.Operand).Exists(inKey.Pattern.IsIn),
+        Comparison both => both.HoldsFor(tested.ValuesOf(both.Left), tested.ValuesOf(both.Right)),
         _ => throw new UnreachableException(GetType().Name),
     };
 
@@ -87,6 +101,10 @@ internal abstract record Condition
         (Not own, Not not) => not.Inner.Implies(own.Inner),
         (AnyElement { HoldsIfMissing: false } own, AnyElement any) =>
             own.List.Identity == any.List.Identity && own.Inner.Implies(any.Inner),
+        (HasText own, HasText text) =>
+            own.HoldsIfMissing == text.HoldsIfMissing && own.Operand.IsSameAs(text.Operand) && own.Pattern.IsSameAs(text.Pattern),
+        (Comparison { LeftDefault: null, RightDefault: null } own, Comparison { LeftDefault: null, RightDefault: null } both) =>
+            own.Name == both.Name && own.Left.IsSameAs(both.Left) && own.Right.IsSameAs(both.Right),
         _ => false,
     };
 
@@ -110,7 +128,7 @@ internal abstract record Condition
         /// <summary>True if the client has given only bounds.</summary>
         public bool IsRange { get; init; }
 
-        public override IEnumerable<IndexedMember> Members => Operand.Member is { } member ? [member] : [];
+        public override IEnumerable<IndexedMember> Members => Operand.Members;
 
         public override IEnumerable<Test> Needs => [this];
 
@@ -159,12 +177,12 @@ internal abstract record Condition
         public override IEnumerable<IndexedMember> Members => [List];
 
         /// <summary>No index has the elements of an array that is itself an element.</summary>
-        public override IEnumerable<Test> Needs => List.Names.Length == 0 ? [] : Inner.Needs.Select(FromOutside);
+        public override IEnumerable<Test> Needs => List.Names.Length == 0 ? [] : Inner.Needs.Select(FromOutside).OfType<Test>();
 
         public bool HoldsIn(ReadOnlyMemory<byte> array) => JsonText.ElementsOf(array).Exists(element => Inner.Holds([], element));
 
-        private Test FromOutside(Test need) => new(
-            need.Operand with { Member = List.Inside(need.Operand.Member!) },
-            HoldsIfMissing ? ValueSet.Union(need.Values, ValueSet.Missing) : need.Values);
+        private Test? FromOutside(Test need) => need.Operand.Inside(List) is { } operand
+            ? new Test(operand, HoldsIfMissing ? ValueSet.Union(need.Values, ValueSet.Missing) : need.Values)
+            : null;
     }
 }

@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using GossipCluster.Json.Conditions.Words;
 
 namespace GossipCluster.Json.Conditions;
 
@@ -8,6 +9,8 @@ internal sealed class ConditionParser
 {
     public const int TestsMax = 256;
     public const int ValuesMax = 1000;
+
+    private const string TestNames = "eq, in, from, above, to, below, prefix, suffix, contains, search, missing or any";
 
     private readonly MemberDefaults _defaults;
     private int _testCount;
@@ -29,11 +32,12 @@ internal sealed class ConditionParser
         return isInElement && operand.Member is null ? throw new FormatException($"an element has no {Operand.KeyName}") : operand;
     }
 
-    private static ValueSet WithPrefix(Operand operand, JsonElement json)
+    private static string TextOf(Operand operand, JsonProperty test)
     {
-        if (json.ValueKind != JsonValueKind.String) throw new FormatException("'prefix' must be a string");
-
-        return ValueSet.WithPrefix(operand.PrefixOf(json.GetString()!));
+        if (operand.Function is { GivesNumbers: true }) throw new FormatException($"{operand} is a number, and has no '{test.Name}'");
+        return test.Value.ValueKind == JsonValueKind.String
+            ? test.Value.GetString()!
+            : throw new FormatException($"'{test.Name}' must be a string in the test of {operand}");
     }
 
     private static Condition.Test IsMissing(Operand operand, JsonElement json) => json.ValueKind switch
@@ -78,13 +82,17 @@ internal sealed class ConditionParser
             if (number > 0) CountTest();
             return test.Name switch
             {
+                "eq" or "from" or "above" or "to" or "below" when test.Value.ValueKind == JsonValueKind.Object =>
+                    ReadComparison(operand, test, list),
                 "eq" => Test(ValueSet.Of([ValueOf(operand, test.Value)])),
                 "in" => Test(ValueSet.Of(QueryJson.ElementsOf(test).Select(value => ListedValueOf(operand, value)))),
                 "from" or "above" or "to" or "below" => Bound(test.Name, ValueOf(operand, test.Value)),
-                "prefix" => Test(WithPrefix(operand, test.Value)),
+                "prefix" => Test(ValueSet.WithPrefix(operand.PrefixOf(TextOf(operand, test)))),
                 "missing" => IsMissing(operand, test.Value),
                 "any" => ReadAny(operand, whole, test.Value),
-                _ => throw new FormatException($"'{test.Name}' is no test. Use eq, in, from, above, to, below, prefix, missing or any"),
+                "contains" or "suffix" => ReadPattern(operand, whole, test),
+                "search" => Condition.AllOf(WordsOf(operand, test).Select(word => Test(ValueSet.OfWord(word)))),
+                _ => throw new FormatException($"'{test.Name}' is no test of {operand}. Use {TestNames}"),
             };
         }
 
@@ -93,23 +101,66 @@ internal sealed class ConditionParser
             kind ??= value[0];
             if (kind != value[0]) throw new FormatException($"both bounds of {operand} must be of one kind, such as two numbers");
             var values = ValueSet.Beyond(value, isAbove: name is "from" or "above", includesBound: name is "from" or "to");
-            return Test(values) with { IsRange = true };
+            return Test(values, isRange: true);
         }
 
-        Condition.Test Test(ValueSet values)
+        Condition Test(ValueSet values, bool isRange = false) =>
+            WithDefaults(new Condition.Test(operand, values) { IsRange = isRange }, list);
+    }
+
+    /// <summary>Lets a test also hold if a member is missing whose default passes it.</summary>
+    private Condition WithDefaults(Condition.Test test, IndexedMember? list)
+    {
+        var passing = test.Members.Where(member => member.Names.Length > 0 && Passes(_defaults[list?.Inside(member) ?? member])).ToList();
+        if (passing.Count == 0) return test;
+        if (test.Operand.Function?.OtherMembers is null or []) return test with { Values = ValueSet.Union(test.Values, ValueSet.Missing) };
+        return Condition.EitherOf([test, .. passing.Select(member => new Condition.Test(new Operand(member), ValueSet.Missing))]);
+
+        bool Passes(ReadOnlyMemory<byte> standard)
         {
-            List<byte[]> defaults = [];
-            if (operand.Member is { Names.Length: > 0 }) operand.AddValuesOf(_defaults[whole], defaults);
-            return new(operand, defaults.Exists(value => values.Contains(value)) ? ValueSet.Union(values, ValueSet.Missing) : values);
+            List<byte[]> values = [];
+            test.Operand.AddValuesOf(standard, values);
+            return values.Exists(value => test.Values.Contains(value));
         }
     }
 
     private Condition.AnyElement ReadAny(Operand operand, IndexedMember? whole, JsonElement json)
     {
-        if (operand is not { Member: { } member, IgnoresCase: false }) throw new FormatException($"{operand} has no elements for 'any'");
+        if (operand is not { Member: { } member, IgnoresCase: false, IsComputed: false })
+            throw new FormatException($"{operand} has no elements for 'any'");
 
         var any = new Condition.AnyElement(member, Read(json, whole), HoldsIfMissing: false);
         return any with { HoldsIfMissing = any.HoldsIn(_defaults[whole]) };
+    }
+
+    private Condition.HasText ReadPattern(Operand operand, IndexedMember? whole, JsonProperty test)
+    {
+        var wanted = operand.PrefixOf(TextOf(operand, test));
+        if (operand.Function is not null) throw new FormatException($"{operand} has no '{test.Name}'. For words, use 'search'");
+
+        var pattern = new Condition.HasText(operand, new TextPattern(wanted, isAtEnd: test.Name == "suffix"), HoldsIfMissing: false);
+        return pattern with { HoldsIfMissing = pattern.HoldsIn(_defaults[whole]) };
+    }
+
+    private List<WantedWord> WordsOf(Operand operand, JsonProperty test)
+    {
+        if (operand.Function is not { GivesWords: true }) throw new FormatException($"'search' needs words(...), and not {operand}");
+
+        var words = TextWords.WantedBy(TextOf(operand, test));
+        foreach (var _ in words.Skip(1)) CountTest();
+        return words;
+    }
+
+    private Condition.Comparison ReadComparison(Operand left, JsonProperty test, IndexedMember? list)
+    {
+        if (test.Value.EnumerateObject().ToList() is not [{ Name: "member", Value: { ValueKind: JsonValueKind.String } name }])
+            throw new FormatException($"{left} can be compared only with a scalar, or with a member as in {{\"member\":\"/limit\"}}");
+
+        var right = OperandOf(name.GetString()!, isInElement: list is not null);
+        return new Condition.Comparison(left, test.Name, right) { LeftDefault = DefaultOf(left), RightDefault = DefaultOf(right) };
+
+        byte[]? DefaultOf(Operand operand) =>
+            _defaults[list?.Inside(operand.Member!) ?? operand.Member] is { IsEmpty: false } text ? operand.ResultOf(text) : null;
     }
 
     private void CountTest()
@@ -130,6 +181,11 @@ internal sealed class ConditionParser
             throw new FormatException($"{operand} can be compared only with a string, number, boolean or null. For a list, use 'in'");
         if (operand.Member is null && json.ValueKind != JsonValueKind.String)
             throw new FormatException($"{operand} can be compared only with a string");
+        if (operand.Function is { GivesNumbers: true } && json.ValueKind is not (JsonValueKind.Number or JsonValueKind.Null))
+            throw new FormatException($"{operand} can be compared only with a number or null");
+        if (operand.Function is { GivesNumbers: false } && json.ValueKind is not (JsonValueKind.String or JsonValueKind.Null))
+            throw new FormatException($"{operand} can be compared only with a string or null");
+
         return operand.ValueOf(JsonMarshal.GetRawUtf8Value(json));
     }
 }

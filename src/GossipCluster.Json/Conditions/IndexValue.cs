@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 
 namespace GossipCluster.Json.Conditions;
@@ -29,6 +30,7 @@ internal static class IndexValue
 
     private const byte Negative = 1, Zero = 2, Positive = 3;
     private const int ExponentBytes = 5;
+    private const int PlainPlacesMax = 40;
     private const long ExponentBias = 1L << 34;
 
     /// <summary>Stands for the values of an array that is too long for the index. It sorts before all values.</summary>
@@ -90,6 +92,16 @@ internal static class IndexValue
     /// <summary>The UTF-8 in the value of a string, or in a bound between such values.</summary>
     public static byte[] TextIn(byte[] value) => Array.ConvertAll(value[1..], part => (byte)(part - 1));
 
+    /// <summary>The JSON of a scalar. A time has lost its spelling, unless its operand keeps that.</summary>
+    public static string ToJson(byte[] value) => value switch
+    {
+        [Boolean, var which] => which == 2 ? "true" : "false",
+        [Number, Positive or Negative, ..] => NumberIn(value),
+        [Number, ..] => "0",
+        [Text, ..] => $"\"{JsonEncodedText.Encode(TextIn(value))}\"",
+        _ => "null",
+    };
+
     /// <summary>Encodes the text of a JSON number with all its digits.</summary>
     public static byte[] OfNumber(ReadOnlySpan<byte> text)
     {
@@ -145,6 +157,23 @@ internal static class IndexValue
         byte[] value = [Number, Negative, .. scale, .. digits, byte.MaxValue];
         foreach (ref var digit in value.AsSpan(2 + ExponentBytes, digits.Length)) digit = (byte)~digit;
         return value;
+    }
+
+    private static string NumberIn(byte[] value)
+    {
+        var isNegative = value[1] == Negative;
+        var biased = value[2..(2 + ExponentBytes)].Aggregate(0L, (high, part) => (high << 7) | (part & 0x7FL));
+        var exponent = isNegative ? ExponentBias - biased : biased - ExponentBias;
+        var stored = value[(2 + ExponentBytes)..];
+        var digits = Encoding.ASCII.GetString(isNegative ? Array.ConvertAll(stored[..^1], digit => (byte)~digit) : stored);
+        var magnitude = exponent switch
+        {
+            < -PlainPlacesMax or > PlainPlacesMax => FormattableString.Invariant($"0.{digits}e{exponent}"),
+            <= 0 => $"0.{new string('0', (int)-exponent)}{digits}",
+            _ when exponent >= digits.Length => digits.PadRight((int)exponent, '0'),
+            _ => digits.Insert((int)exponent, "."),
+        };
+        return isNegative ? $"-{magnitude}" : magnitude;
     }
 
     private static ReadOnlySpan<byte> Unescaped(scoped Utf8JsonReader json)

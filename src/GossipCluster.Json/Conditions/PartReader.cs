@@ -9,12 +9,16 @@ namespace GossipCluster.Json.Conditions;
 /// <code>
 /// parts   := part ("," part)*
 /// part    := operand | "desc(" operand ")"
-/// operand := pointer | "lower(" pointer ")" | "$key"
+/// operand := "$key" | text | "length(" text ")" | "count(" pointer ")" | "bits(" pointer ")" | "date(" pointer ")"
+///          | "rank(" pointer "," object ")" | "words(" pointer ("," pointer)* ")"
+/// text    := pointer | "lower(" text ")" | "trim(" text ")"
 /// </code>
 /// A pointer with one of the delimiters is written as a JSON string.
 /// </remarks>
 internal sealed class PartReader(string text)
 {
+    private const int WordSourcesMax = 8;
+
     private static readonly SearchValues<char> Delimiters = SearchValues.Create(",()\" ");
 
     /// <summary>The text that was not read yet.</summary>
@@ -59,10 +63,12 @@ internal sealed class PartReader(string text)
     {
         if (TryTake(Operand.KeyName)) return Operand.OfKey;
 
-        var ignoresCase = TryTake("lower(");
-        var member = new IndexedMember(ReadPointer(mayBeEmpty));
-        if (ignoresCase) Take(")");
-        return new Operand(member, ignoresCase);
+        if (TryTake("length(")) return Closed(ReadText(mayBeEmpty) with { IgnoresCase = false, Function = ValueFunction.Length });
+        if (TryTake("count(")) return Closed(new Operand(ReadMember(mayBeEmpty)) { Function = ValueFunction.Count });
+        if (TryTake("bits(")) return Closed(new Operand(ReadMember(mayBeEmpty)) { Function = ValueFunction.Bits });
+        if (TryTake("date(")) return Closed(new Operand(ReadMember(mayBeEmpty)) { Function = ValueFunction.Date });
+        if (TryTake("rank(")) return Closed(ReadRank(mayBeEmpty));
+        return TryTake("words(") ? Closed(ReadWords(mayBeEmpty)) : ReadText(mayBeEmpty);
     }
 
     /// <summary>Returns the text of a JSON object.</summary>
@@ -89,6 +95,51 @@ internal sealed class PartReader(string text)
         var operand = ReadOperand();
         if (isDescending) Take(")");
         return partOf(operand, isDescending);
+    }
+
+    private Operand Closed(Operand operand)
+    {
+        Take(")");
+        return operand;
+    }
+
+    private Operand ReadText(bool mayBeEmpty)
+    {
+        var ignoresCase = TryTake("lower(");
+        var trims = TryTake("trim(");
+        ignoresCase = ignoresCase || TryTake("lower(");
+        var operand = new Operand(ReadMember(mayBeEmpty), ignoresCase) { Trims = trims };
+        if (ignoresCase) Take(")");
+        if (trims) Take(")");
+        return operand;
+    }
+
+    private Operand ReadRank(bool mayBeEmpty)
+    {
+        var member = ReadMember(mayBeEmpty);
+        Take(",");
+        return new Operand(member) { Function = ValueFunction.Rank(ReadObject()) };
+    }
+
+    private Operand ReadWords(bool mayBeEmpty)
+    {
+        List<IndexedMember> members = [ReadMember(mayBeEmpty)];
+        while (TryTake(","))
+        {
+            if (members.Count == WordSourcesMax) throw new FormatException($"words takes at most {WordSourcesMax} pointers");
+            members.Add(ReadMember(mayBeEmpty));
+        }
+
+        return Operand.OfWords(members);
+    }
+
+    private IndexedMember ReadMember(bool mayBeEmpty)
+    {
+        var name = string.Concat(Rest.TakeWhile(char.IsAsciiLetter));
+        if (name.Length == 0 || !Rest.AsSpan(name.Length).StartsWith('(')) return new IndexedMember(ReadPointer(mayBeEmpty));
+
+        throw Expected("a JSON pointer such as /customer. The functions are lower, trim, length, count, bits, date, rank and words, "
+            + "and only lower and trim can stand inside another one. The fault is");
     }
 
     private string ReadPointer(bool mayBeEmpty)

@@ -51,6 +51,19 @@ internal static partial class TimeSpellings
         return hasDate && text[DateBytes] == ' ' ? [.. text[..DateBytes], (byte)'T', .. text[(DateBytes + 1)..]] : null;
     }
 
+    /// <summary>The date as it was written, in the form <c>2027-03-01</c>; null if the text is neither a time nor a date.</summary>
+    public static byte[]? DateOf(string text)
+    {
+        if (text.Length > BytesMax) return null;
+
+        var bytes = Encoding.UTF8.GetBytes(text);
+        var isDate = bytes.Length == DateBytes && Timestamps.StartsLike(bytes, "0000-00-00"u8);
+        if (isDate || Timestamps.IsTimestamp(bytes)) return bytes[..DateBytes];
+        return Pattern.Match(text) is { Success: true, Groups: var parts } && DayOf(parts) is { } day
+            ? Encoding.ASCII.GetBytes(day.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture))
+            : null;
+    }
+
     /// <summary>In a URL, a plus sign that was not escaped arrives as a space. Puts it back if that makes the text a time.</summary>
     public static string WithPlusSign(string text)
     {
@@ -65,10 +78,8 @@ internal static partial class TimeSpellings
     {
         if (Pattern.Match(text) is not { Success: true, Groups: var parts }) return null;
 
-        var date = $"{parts["year"]} {parts["month"]} {parts["day"]}";
-        var format = char.IsAsciiDigit(parts["month"].ValueSpan[0]) ? "yyyy MM d" : "yyyy MMM d";
         var time = DurationOf(parts["time"]);
-        if (time.TotalHours > 24 || !DateTime.TryParseExact(date, format, CultureInfo.InvariantCulture, default, out var day)) return null;
+        if (time.TotalHours > 24 || DayOf(parts) is not { } day) return null;
 
         var offset = DurationOf(parts["offset"]);
         var isWest = parts["sign"].ValueSpan is "-";
@@ -84,6 +95,13 @@ internal static partial class TimeSpellings
         var seconds = new DateTime(ticks, DateTimeKind.Utc).ToString("s", CultureInfo.InvariantCulture);
         var fraction = parts["fraction"].ValueSpan.TrimEnd('0');
         return fraction.IsEmpty ? seconds : $"{seconds}.{fraction}";
+    }
+
+    private static DateTime? DayOf(GroupCollection parts)
+    {
+        var date = $"{parts["year"]} {parts["month"]} {parts["day"]}";
+        var format = char.IsAsciiDigit(parts["month"].ValueSpan[0]) ? "yyyy MM d" : "yyyy MMM d";
+        return DateTime.TryParseExact(date, format, CultureInfo.InvariantCulture, default, out var day) ? day : null;
     }
 
     /// <summary>The captures are hours, minutes and seconds, as far as the text has them.</summary>

@@ -1,3 +1,6 @@
+using System.Text;
+using GossipCluster.Json.Conditions.Words;
+
 namespace GossipCluster.Json.Conditions;
 
 /// <summary>A set of <see cref="IndexValue"/>s, as ranges that include their low end, but not their high end.</summary>
@@ -39,6 +42,12 @@ internal sealed class ValueSet
 
     /// <summary>No value has the greatest byte.</summary>
     public static ValueSet WithPrefix(byte[] prefix) => Between(prefix, [.. prefix, byte.MaxValue]);
+
+    public static ValueSet OfWord(WantedWord word)
+    {
+        var value = IndexValue.OfPrefix(Encoding.UTF8.GetBytes(word.Text));
+        return word.IsPrefix ? WithPrefix(value) : Of([value]);
+    }
 
     public static ValueSet Between(byte[] low, byte[] high) => new([(low, high)]);
 
