@@ -21,11 +21,17 @@ public sealed class DocumentsModule : FeatureModule
 
     /// <inheritdoc/>
     public override IEnumerable<(byte Code, ICase<Operation> Form)> Operations =>
-        [(OnDevices.WireCode, DeviceWire.Form), (SearchBucket.WireCode, SearchBucket.Form), (FindDuplicates.WireCode, FindDuplicates.Form)];
+    [
+        (OnDevices.WireCode, DeviceWire.Form), (SearchBucket.WireCode, SearchBucket.Form), (FindDuplicates.WireCode, FindDuplicates.Form),
+        (TakeMoment.WireCode, TakeMoment.Form),
+    ];
 
     /// <inheritdoc/>
     public override IEnumerable<(byte Number, ICase<CallMessage> Form)> Messages =>
-        [(41, IndexRequest.Form), (42, IndexReply.Form), (43, SurveyRequest.Form), (44, SearchRequest.Form), (45, SearchReply.Form)];
+    [
+        (41, IndexRequest.Form), (42, IndexReply.Form), (43, SurveyRequest.Form), (44, SearchRequest.Form), (45, SearchReply.Form),
+        (60, ScanRequest.Form), (61, ScanReply.Form),
+    ];
 
     /// <inheritdoc/>
     public override Form<KeyNumbering> NumberingForm => Numbering.Form;
@@ -35,13 +41,15 @@ public sealed class DocumentsModule : FeatureModule
     {
         var indexes = new IndexBuilder(shard, replicas, work);
         var scans = new IndexScans(shard, replicas);
+        var scanAnswers = new ScanAnswers(shard, replicas, work);
         shard.Add(indexes);
         shard.Add(new IndexAnswers(shard, replicas, indexes));
         shard.Add(scans);
         shard.Add(new Surveys(scans));
         shard.Add(new SearchAnswers(shard, replicas, indexes, work));
+        shard.Add(scanAnswers);
         shard.Add(new Searches(shard));
-        return new IndexedBuckets(shard, indexes);
+        return new IndexedBuckets(shard, indexes, scanAnswers);
     }
 
     /// <inheritdoc/>

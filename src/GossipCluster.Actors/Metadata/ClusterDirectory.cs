@@ -117,10 +117,16 @@ public sealed class ClusterDirectory : ISchema
     public ValueTask<SchemaReply> ChangeTypeAsync(TypeChange change, CancellationToken cancel)
     {
         var added = change.AddedIndexes.AddRange(change.SetsIndexes ? change.Type.Properties.Indexes.Names : []);
-        return added.Any(IndexList.HasDefaults) && View.HasMemberWithout(Capability.TypedEdits)
-            ? ValueTask.FromResult(new SchemaReply("A unique index with defaults needs this version on all nodes.", Nodes: 0))
+        var tooNew = added.Where(name => IndexList.NeedsOf(name) is { } needed && !AllNodesCan(needed)).Select(name => $"The index {name}");
+        var setsBudget = !change.IsOnlyOfIndexes && change.Type.Properties.ScanBudget != BucketProperties.ScanBudgetDefault;
+        if (setsBudget && !AllNodesCan(Capability.FreeQueries)) tooNew = ["The property scan_budget"];
+        return tooNew.FirstOrDefault() is { } what
+            ? ValueTask.FromResult(new SchemaReply($"{what} needs this version on all nodes.", Nodes: 0))
             : ChangeSchemaAsync(new MetadataProtocol.PutType(change), cancel);
     }
+
+    /// <inheritdoc/>
+    public bool AllNodesCan(Capability capability) => !View.HasMemberWithout(capability);
 
     /// <inheritdoc/>
     public ValueTask<SchemaReply> PutBucketAsync(string type, string bucket, BucketProperties? properties, CancellationToken cancel) =>

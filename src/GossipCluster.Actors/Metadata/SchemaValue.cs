@@ -16,6 +16,7 @@ namespace GossipCluster.Actors.Metadata;
 /// Version 8, of both, adds flags for <c>decide=all</c> and <c>multi=one-key</c>. In a bucket, 0 follows the type, 1 is on, 2 is off.
 /// Version 9 is that of an atomic type, with the fields of version 8.
 /// Version 10 is that of a type with indexes: the fields of version 8, a flag for an atomic type, and the names of the indexes.
+/// Version 11 adds the budget of scans, if that is not the default.
 /// Properties: eight quorum values and flags, then the HLL precision. Quorum values are stored as clients write them, because <c>quorum</c> must not become a number.
 /// </remarks>
 internal static class SchemaValue
@@ -32,13 +33,15 @@ internal static class SchemaValue
     private const byte DecisionsVersion = 8;
     private const byte AtomicVersion = 9;
     private const byte IndexesVersion = 10;
+    private const byte BudgetVersion = 11;
     private const int WordBytesMax = 32;
     private const byte Inherited = 0, On = 1, Off = 2;
 
     public static byte[] Of(BucketType type)
     {
         var (priority, retired, retryWindow) = (type.Properties.Priority, type.Properties.Retired, type.Properties.RetryWindow);
-        var version = !type.Properties.Indexes.Names.IsEmpty ? IndexesVersion
+        var version = type.Properties.ScanBudget != BucketProperties.ScanBudgetDefault ? BudgetVersion
+            : !type.Properties.Indexes.Names.IsEmpty ? IndexesVersion
             : type.IsAtomic ? AtomicVersion
             : HasDecisionFlags(type.Properties) ? DecisionsVersion
             : type.Properties.WaitsForRegions ? RegionsVersion
@@ -62,6 +65,7 @@ internal static class SchemaValue
         if (version >= DecisionsVersion) WriteDecisions(writer, type.Properties);
         if (version >= IndexesVersion) writer.WriteByte(type.IsAtomic ? (byte)1 : (byte)0);
         if (version >= IndexesVersion) IndexList.Form.Write(writer, type.Properties.Indexes);
+        if (version >= BudgetVersion) writer.WriteCount(type.Properties.ScanBudget);
         return writer.ToArray();
     }
 
@@ -80,7 +84,7 @@ internal static class SchemaValue
     {
         var reader = new WireReader(value);
         var version = reader.ReadByte();
-        if (version is < Version or > IndexesVersion) reader.Fail("a bucket type of version 1 to 10");
+        if (version is < Version or > BudgetVersion) reader.Fail("a bucket type of version 1 to 11");
         var dataType = (DataType)reader.ReadByte();
         if (!Enum.IsDefined(dataType)) reader.Fail("a data type");
         var n = reader.ReadInt(QuorumProperties.NMax, "an n_val");
@@ -96,6 +100,7 @@ internal static class SchemaValue
         if (version >= DecisionsVersion) properties = ReadDecisions(ref reader, properties);
         var isAtomic = version >= IndexesVersion ? ReadFlag(ref reader) : version == AtomicVersion;
         if (version >= IndexesVersion) properties = properties with { Indexes = IndexList.Form.Read(ref reader) };
+        if (version >= BudgetVersion) properties = properties with { ScanBudget = reader.ReadInt(int.MaxValue, "the budget of scans") };
         return reader.AtEnd && properties.Quorums.Validate(n).Count == 0 && properties.Indexes.ConflictWith(dataType) is null
             ? new BucketType(name, dataType, n, properties) { IsAtomic = isAtomic }
             : null;

@@ -16,6 +16,21 @@ internal static class QueryMetrics
 
     private static readonly Tally Results = new(Meter, "gossipcluster.store.query.results", "{key}", "Keys that queries have returned.");
 
+    private static readonly Tally Scans = new(Meter, "gossipcluster.store.query.scans", "{scan}", "Answers for which no index fitted.");
+
+    private static readonly Tally LargeScans = new(
+        Meter, "gossipcluster.store.query.large_scans", "{scan}", "Scans that read a quarter of their budget or more.");
+
+    private static readonly Tally RefusedScans = new(
+        Meter, "gossipcluster.store.query.refused_scans", "{scan}", "Scans that were refused because of their budget.");
+
+    public static void Scanned(bool isLarge, bool isRefused)
+    {
+        Scans.Add(1);
+        if (isLarge) LargeScans.Add(1);
+        if (isRefused) RefusedScans.Add(1);
+    }
+
     public static void Ended(QueryReply reply, long readCount, TimeSpan took)
     {
         var outcome = reply switch

@@ -27,6 +27,7 @@ internal sealed class QueryRunner(
         }
 
         QueryMetrics.Ended(reply, coordination.Cost.Reads, Stopwatch.GetElapsedTime(startedAt));
+        if (query.Plan is { IsScan: true }) QueryMetrics.Scanned(query.IsLargeScan(reply), isRefused: reply is QueryReply.OverBudget);
         return reply;
     }
 

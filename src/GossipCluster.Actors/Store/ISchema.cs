@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
@@ -36,6 +37,9 @@ public interface ISchema
 
     /// <summary>Replaces the properties of a bucket; null removes them, so that those of the type apply. Otherwise like <see cref="PutTypeAsync"/>.</summary>
     ValueTask<SchemaReply> PutBucketAsync(string type, string bucket, BucketProperties? properties, CancellationToken cancel);
+
+    /// <summary>False while a member of the ring runs a version that lacks this.</summary>
+    bool AllNodesCan(Capability capability) => true;
 }
 
 /// <summary>The result of a change to the schema.</summary>
@@ -202,6 +206,13 @@ public sealed record BucketProperties(QuorumProperties Quorums, int HllPrecision
 
     /// <summary>The indexes that queries can use. Only the value of the bucket type counts.</summary>
     public IndexList Indexes { get; init; } = IndexList.None;
+
+    /// <summary>The most documents that a query may read for one answer if no index fits it. Only that of the bucket type counts.</summary>
+    /// <value>0 or more. Default: 100,000.</value>
+    public int ScanBudget { get; init; } = ScanBudgetDefault;
+
+    /// <summary>The default of <see cref="ScanBudget"/>.</summary>
+    public const int ScanBudgetDefault = 100_000;
 
     /// <summary>The longest time to live, in seconds: 10 years.</summary>
     public const int TimeToLiveSecondsMax = 315_360_000;

@@ -26,6 +26,7 @@ internal sealed class QueryPages(GossipClusterClient node, string type, string b
         if (limit is not null) parameters["limit"] = $"{limit}";
 
         var page = await AskAsync(cancel);
+        parameters.Remove("skip");
         parameters["after"] = page.TextOf("next");
         HasMore = parameters["after"].Length > 0;
         IsPartial |= page.TryGetProperty("partial", out _);

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 
 namespace GossipCluster.Commands.Data;
 
-/// <summary>The command <c>query</c>: finds keys through an index, and writes one on each line, or counts them.</summary>
+/// <summary>The command <c>query</c>: finds keys, and writes one on each line, or counts them.</summary>
 internal static class QueryVerb
 {
     private const long LimitStandard = 1000;
@@ -37,21 +37,35 @@ internal static class QueryVerb
     private static readonly CommandArgument Defaults = new("--defaults", """The values of missing members, such as '{"/priority":3}'.""");
     private static readonly CommandArgument Count = new("--count", "Show only the number of all matches.", ArgumentKind.Flag);
     private static readonly CommandArgument Sum = new("--sum", "Show only the exact sum of this member of all matches, such as /total.");
+    private static readonly CommandArgument Group = new("--group", "Show the count or sum for each value of this member, such as /state.");
+    private static readonly CommandArgument Skip = new("--skip", "Leave out so many keys, up to 10000.", ArgumentKind.Number);
+
+    private static readonly CommandArgument Budget = new(
+        "--budget", "Read at most so many documents if no index fits. [default: scan_budget of the bucket type]", ArgumentKind.Number);
+
     private static readonly CommandArgument Stats = new("--stats", "Also show the index, and how much the query read.", ArgumentKind.Flag);
 
     public static CommandDefinition Definition(CommandArgument type, CommandArgument bucket) => new(
         "query",
-        "Finds keys through an index, and shows them with their values, or their count or sum. "
+        "Finds keys by a condition or an index, and shows them with their values, or their count or sum. "
         + "Exit code 3: too few primaries answered, so the result may lack recent writes.",
         (run, cancel) => QueryAsync(run, new QueryPages(run.Node, run.TextOf(type)!, run.TextOf(bucket)!, ParametersOf(run)), cancel),
-        [type, bucket, Index, Where, Order, Count, Sum, Stats, Scope, Defaults, .. Bounds, Descending, KeysOnly, Limit])
+        [
+            type, bucket, Index, Where, Order, Count, Sum, Group, Stats, Scope, Defaults, .. Bounds, Descending, KeysOnly, Limit, Skip,
+            Budget,
+        ])
     {
         IsStream = true,
     };
 
     private static async Task<int> QueryAsync(CommandRun run, QueryPages pages, CancellationToken cancel)
     {
-        if (run.Has(Count) || run.Has(Sum)) await ShowTotalsAsync(run, pages, cancel);
+        var isTotal = run.Has(Count) || run.Has(Sum) || run.Has(Group);
+        if (isTotal && (run.Has(Limit) || run.Has(KeysOnly)))
+            throw new CommandException("--count and --sum cover all matches. Leave out --limit and --keys-only.", ExitCode.Usage);
+
+        if (run.Has(Group)) await ShowGroupsAsync(run, pages, cancel);
+        else if (isTotal) await ShowTotalsAsync(run, pages, cancel);
         else await ShowKeysAsync(run, pages, cancel);
 
         if (run.Has(Stats) && !run.IsJson) run.Output.Progress(pages.StatsSentence);
@@ -80,9 +94,6 @@ internal static class QueryVerb
 
     private static async Task ShowTotalsAsync(CommandRun run, QueryPages pages, CancellationToken cancel)
     {
-        if (run.Has(Limit) || run.Has(KeysOnly))
-            throw new CommandException("--count and --sum cover all matches. Leave out --limit and --keys-only.", ExitCode.Usage);
-
         var count = 0L;
         var sum = new ExactSum();
         while (pages.HasMore)
@@ -107,6 +118,20 @@ internal static class QueryVerb
         }
     }
 
+    private static async Task ShowGroupsAsync(CommandRun run, QueryPages pages, CancellationToken cancel)
+    {
+        var answer = await pages.NextAsync(limit: null, cancel);
+        foreach (var group in answer.GetProperty("groups").EnumerateArray())
+        {
+            var value = group.TryGetProperty("value", out var json) ? json.GetRawText() : "(missing)";
+            var total = group.GetProperty(run.Has(Sum) ? "sum" : "count").GetRawText();
+            if (run.Has(Sum) && run.Has(Count)) total = $"{group.GetProperty("count")} {total}";
+            run.Output.Line(run.IsJson ? group.GetRawText() : $"{value} = {total}");
+        }
+
+        if (run.Has(Stats) && run.IsJson) run.JsonLine(new { stats = pages.Stats });
+    }
+
     private static string TextOf(JsonElement result) =>
         result.TryGetProperty("value", out var value) ? $"{result.TextOf("key")} = {value.GetRawText()}" : result.TextOf("key");
 
@@ -114,10 +139,10 @@ internal static class QueryVerb
     {
         if (!run.Has(Index) && Array.Find([.. Bounds, Descending], run.Has) is { } option)
             throw new CommandException($"{option.Name} needs an INDEX. Without one, use --where and --order.", ExitCode.Usage);
-        if (!Array.Exists([Index, Where, Scope, Order, Count, Sum], run.Has))
+        if (!Array.Exists([Index, Where, Scope, Order, Count, Sum, Group], run.Has))
             throw new CommandException("Give an INDEX, or --where, --order, --count or --sum.", ExitCode.Usage);
 
-        CommandArgument[] passedOn = [.. Bounds, Where, Scope, Order, Defaults, Sum, Descending, Count, Stats];
+        CommandArgument[] passedOn = [.. Bounds, Where, Scope, Order, Defaults, Sum, Group, Skip, Budget, Descending, Count, Stats];
         var parameters = passedOn.Where(run.Has)
             .ToDictionary(given => given.Name.TrimStart('-'), given => run.TextOf(given) ?? "true", StringComparer.Ordinal);
         if (run.TextOf(Index) is { } index) parameters["index"] = index;

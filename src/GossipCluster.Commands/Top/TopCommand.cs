@@ -14,14 +14,14 @@ internal static class TopCommand
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
 
     private static readonly CommandArgument View =
-        new("VIEW", "Show only this list: slow, hot, big or buckets.") { Choices = ["slow", "hot", "big", "buckets"] };
+        new("VIEW", "Show only this list: slow, hot, big, buckets or scans.") { Choices = ["slow", "hot", "big", "buckets", "scans"] };
     private static readonly CommandArgument Limit =
         new("--limit", $"The rows of each list, up to {TopReport.LimitMax}. [default: {TopReport.LimitDefault}]", ArgumentKind.Number);
     private static readonly CommandArgument Watch = new("--watch", "Refresh every two seconds until interrupted.", ArgumentKind.Flag);
 
     public static CommandDefinition Definition { get; } = new(
         "top",
-        "Shows slow requests, hot keys, big keys and the memory of buckets, for the whole cluster. "
+        "Shows slow requests, hot keys, big keys, the memory of buckets and costly scans, for the whole cluster. "
         + "Exit code 3: the figures of a node are missing.",
         RunAsync,
         View,
@@ -35,7 +35,7 @@ internal static class TopCommand
             throw new CommandException(Invariant($"--limit must be 1 to {TopReport.LimitMax}, not {limit}."), ExitCode.Usage);
 
         var view = run.TextOf(View);
-        var path = Invariant($"/cluster/top?limit={limit}{(view is "slow" or "hot" ? "&sizes=false" : null)}");
+        var path = Invariant($"/cluster/top?limit={limit}{(view is "slow" or "hot" or "scans" ? "&sizes=false" : null)}");
         while (true)
         {
             var answer = await AskAsync(run.Node, path, cancel);
@@ -65,8 +65,9 @@ internal static class TopCommand
         var output = run.Output;
         if (run.Has(Watch)) output.TryRedraw();
 
-        (string Name, Action<ICommandOutput, TopReport> Show)[] lists =
+        List<(string Name, Action<ICommandOutput, TopReport> Show)> lists =
             [("slow", ShowSlow), ("hot", ShowHot), ("big", ShowBig), ("buckets", ShowBuckets)];
+        if (view is not null || report.Scans.Count > 0) lists.Add(("scans", ShowScans));
         foreach (var (index, list) in lists.Where(list => view is null || view == list.Name).Index())
         {
             if (index > 0) output.Line(string.Empty);
@@ -123,6 +124,17 @@ internal static class TopCommand
     private static void ShowBuckets(ICommandOutput output, TopReport report) =>
         ShowList(output, "Memory by bucket (all copies)", ["memory", "keys", "bucket"], report.Buckets, bucket =>
             [Units.Bytes(bucket.Bytes), Invariant($"{bucket.Keys}"), $"{bucket.Type}/{bucket.Bucket}"]);
+
+    private static void ShowScans(ICommandOutput output, TopReport report) =>
+        ShowList(output, "Costly scans", ["documents", "budget", "per minute", "bucket", "query", "index to declare"], report.Scans, scan =>
+        [
+            scan.Refused ? "refused" : Invariant($"{scan.Documents}"),
+            Invariant($"{scan.Budget}"),
+            Invariant($"{scan.PerMinute}"),
+            $"{scan.Type}/{scan.Bucket}",
+            scan.Query,
+            scan.Index ?? "none would help",
+        ]);
 
     private static void ShowList<T>(ICommandOutput output, string title, string[] headers, IReadOnlyList<T> rows, Func<T, string[]> cells)
     {

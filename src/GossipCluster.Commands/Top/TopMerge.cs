@@ -16,6 +16,7 @@ internal static class TopMerge
         HotKeys = [.. Hottest(reports.SelectMany(report => report.HotKeys)).Take(limit)],
         BigKeys = [.. Biggest(reports.SelectMany(report => report.BigKeys)).Take(limit)],
         Buckets = [.. Biggest(reports.SelectMany(report => report.Buckets)).Take(limit)],
+        Scans = [.. Costliest(reports.SelectMany(report => report.Scans)).Take(limit)],
         NearLimits = [.. Fullest(reports.SelectMany(report => report.NearLimits)).Take(limit)],
         Requests = reports.Any(report => report.Requests is not null) ? reports.Sum(report => report.Requests) : null,
         SizesAgeSeconds = reports.Select(report => report.SizesAgeSeconds).DefaultIfEmpty().Max(),
@@ -63,6 +64,11 @@ internal static class TopMerge
         })
         .OrderByDescending(key => key.Reads + key.Writes)
         .ThenBy(key => key.Key, StringComparer.Ordinal);
+
+    private static IEnumerable<CostlyScan> Costliest(IEnumerable<CostlyScan> scans) => scans
+        .OrderByDescending(scan => (scan.Refused, scan.Documents))
+        .GroupBy(scan => (scan.Type, scan.Bucket, scan.Query))
+        .Select(same => same.First() with { PerMinute = same.Sum(scan => scan.PerMinute) });
 
     private static IEnumerable<NearLimit> Fullest(IEnumerable<NearLimit> limits) => limits
         .OrderByDescending(near => (double)near.Used / near.Max)

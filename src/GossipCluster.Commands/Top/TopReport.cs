@@ -32,6 +32,9 @@ internal sealed record TopReport
 
     public IReadOnlyList<BigBucket> Buckets { get; init; } = [];
 
+    /// <summary>The queries without a fitting index that have read very many documents in the last hour.</summary>
+    public IReadOnlyList<CostlyScan> Scans { get; init; } = [];
+
     /// <summary>What has reached 80 % of a limit, the fullest first.</summary>
     public IReadOnlyList<NearLimit> NearLimits { get; init; } = [];
 
@@ -72,4 +75,20 @@ internal sealed record NearLimit(string Limit, long Used, long Max, IReadOnlyLis
 
     /// <summary>A member of a document, an index, a user or a client.</summary>
     public string? Part { get; init; }
+}
+
+/// <summary>A kind of query that has read a quarter of its budget, or keeps a node busy.</summary>
+/// <param name="Type">The bucket type.</param>
+/// <param name="Bucket">The bucket.</param>
+/// <param name="Query">What it tests and sorts by, without its values.</param>
+/// <param name="Index">The index to declare; null if none would help.</param>
+/// <param name="Documents">How many documents it has read for one answer.</param>
+/// <param name="Budget">How many it may read.</param>
+internal sealed record CostlyScan(string Type, string Bucket, string Query, string? Index, long Documents, long Budget)
+{
+    /// <summary>True if it was refused because of its budget.</summary>
+    public bool Refused { get; init; }
+
+    /// <summary>How many documents such queries read in a minute now.</summary>
+    public long PerMinute { get; init; }
 }

@@ -48,7 +48,7 @@ public sealed record ResolveChange(DeviceName Device, ulong Mark, ulong Era, Dev
     public override bool AddsData => Change.Steps.Any(step => !step.Operation.OnlyRemoves);
 
     /// <inheritdoc/>
-    public override Capability? Needs => Capability.TypedEdits;
+    public override Capability? Needs => Access.Needs ?? Capability.TypedEdits;
 
     /// <inheritdoc/>
     public override ICase<OperationResult> ResultForm => DeviceResults.Resolution;

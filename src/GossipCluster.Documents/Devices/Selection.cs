@@ -1,3 +1,4 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Indexes;
@@ -21,6 +22,9 @@ public sealed record DeviceAccess(Selection? Reads, Selection? Writes, bool MayH
 
     /// <summary>The members that must keep a single value.</summary>
     public IReadOnlyList<ScalarMember> Scalars { get; init; } = [];
+
+    /// <summary>What all nodes must be able to read; null if those of 0.6 can.</summary>
+    public Capability? Needs => (Reads?.Parts ?? []).Concat(Writes?.Parts ?? []).Max(part => part.Needs);
 
     /// <summary>True if it has no selection.</summary>
     public bool IsWhole => Reads is null && Writes is null;

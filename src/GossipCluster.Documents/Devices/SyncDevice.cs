@@ -72,7 +72,8 @@ public sealed record SyncDevice : OnDevices
 
     /// <inheritdoc/>
     public override Capability? Needs =>
-        Version > 2 ? Capability.TypedEdits : Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs);
+        Access.Needs
+        ?? (Version > 2 ? Capability.TypedEdits : Changes.SelectMany(change => change.Steps).Max(step => step.Operation.Needs));
 
     internal bool NeedsSelections => Version > 1 || !Access.IsWhole;
 

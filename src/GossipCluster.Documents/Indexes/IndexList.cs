@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Wire;
 using GossipCluster.Json.Conditions;
@@ -31,8 +32,13 @@ public sealed record IndexList(ImmutableArray<string> Names)
     /// <summary>Each query looks at all of them, so they are read once.</summary>
     internal IndexShape[] Shapes => field ??= [.. Names.Select(IndexShape.Of)];
 
-    /// <summary>True for a valid name that nodes of 0.6 cannot read.</summary>
-    public static bool HasDefaults(string name) => FaultOf(name) is null && IndexShape.Of(name).Defaults is not null;
+    /// <summary>What all nodes must be able to read for a name; null if those of 0.6 can, or if it is invalid.</summary>
+    public static Capability? NeedsOf(string name) => (FaultOf(name) is null ? IndexShape.Of(name) : null) switch
+    {
+        { IsComputed: true } => Capability.FreeQueries,
+        { Defaults: not null } => Capability.TypedEdits,
+        _ => null,
+    };
 
     /// <summary>Why a data type cannot have these indexes, as the end of a sentence that begins with "indexes"; null if it can.</summary>
     public string? ConflictWith(DataType type)

@@ -31,6 +31,15 @@ internal class IndexRules
     /// <summary>Earlier commands of the same decision are not in the index yet.</summary>
     public virtual bool SearchesDrafts => true;
 
+    /// <summary>A position means nothing in the order of another plan.</summary>
+    public virtual bool KeepsPlans => true;
+
+    /// <summary>A scan pauses, so it must not see what is written meanwhile.</summary>
+    public virtual bool KeepsMoments => true;
+
+    /// <summary>Entries with the same first members are in another order than a scan, so it must read all of them.</summary>
+    public virtual bool ReadsAllTies => true;
+
     /// <summary>If each answer has its first n entries, only the first n of all answers together have no gap.</summary>
     public virtual int CompleteCount(int limit) => limit;
 

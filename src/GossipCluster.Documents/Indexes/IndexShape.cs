@@ -44,7 +44,13 @@ internal sealed class IndexShape
     /// <summary>The member, if the name is just its pointer. Such an index also has losing versions, and both places of a time.</summary>
     public IndexedMember? OnlyMember => Name.StartsWith('/') ? Parts[0].Operand.Member : null;
 
-    public IEnumerable<IndexedMember> Members => Parts.Select(part => part.Operand.Member!).Concat(Where.Members);
+    public IEnumerable<IndexedMember> Members => Parts.SelectMany(part => part.Operand.Members).Concat(Where.Members);
+
+    /// <summary>True if nodes of 0.6 cannot read its functions or tests.</summary>
+    public bool IsComputed => Where.IsComputed || Parts.Any(part => part.Operand.IsComputed);
+
+    /// <summary>An index that nobody builds. Its positions are the order of a scan.</summary>
+    public static IndexShape OfOrder(List<IndexPart> parts) => new($"scan({string.Join(',', parts)})", parts);
 
     /// <exception cref="FormatException">The name is invalid.</exception>
     public static IndexShape Of(string name)
@@ -132,7 +138,7 @@ internal sealed class IndexShape
     {
         var operand = part.Operand;
         var usesDefault = Defaults is not null && !Defaults[operand.Member].IsEmpty && IsMissing(part) && !Parts.All(IsMissing);
-        return usesDefault ? [operand.ValueOf(Defaults![operand.Member].Span)] : operand.ValuesIn(name, json);
+        return usesDefault ? [operand.ResultOf(Defaults![operand.Member])] : operand.ValuesIn(name, json);
 
         bool IsMissing(IndexPart one) => one.Operand.Member!.TextsIn(json) is [{ IsEmpty: true }];
     }

@@ -25,6 +25,12 @@ internal enum SearchOutcome
 
     /// <summary>The heap has no room for the value of a match. A node of 0.6 cannot read this outcome.</summary>
     NoMemory,
+
+    /// <summary>A scan would read more documents than it may.</summary>
+    OverBudget,
+
+    /// <summary>The groups of a scan are too many, or their values too large.</summary>
+    TooManyGroups,
 }
 
 /// <summary>A match. Its JSON is empty if the query wants only keys.</summary>
@@ -56,10 +62,13 @@ internal sealed record Findings(
         row => (row.Position, row.Key, row.Json, row.Bytes));
 
     public static readonly Form<Findings> Form = Fields(
-        Number(0, (int)SearchOutcome.NoMemory, "the outcome of a search"), ListOf(Row, SearchTask.LimitMax),
+        Number(0, (int)SearchOutcome.TooManyGroups, "the outcome of a search"), ListOf(Row, SearchTask.ScannedKeysMax),
         Optional(IndexPosition.Form), Total.Form, Long, Long,
         (outcome, rows, reached, total, entries, reads) => new Findings((SearchOutcome)outcome, rows, reached, total, new(entries, reads)),
         found => ((int)found.Outcome, found.Rows, found.Reached, found.Total, found.Cost.Entries, found.Cost.Reads));
+
+    /// <summary>The totals of a scan by their values. Only <see cref="Shards.ScanReply"/> carries them.</summary>
+    public IReadOnlyList<KeyValuePair<byte[], Total>> Groups { get; init; } = [];
 
     public static Findings NotReady { get; } = new(SearchOutcome.NotReady, []);
 

@@ -17,20 +17,13 @@ namespace GossipCluster.Documents.Queries;
 /// <param name="slicer">The replicas can change at each pause.</param>
 internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, long now, Slicer slicer)
 {
-    // The work of finding and unpacking a key.
-    private const int ReadBytes = 1024;
-
     // Each search reads all long arrays before it can begin.
     private const int LongArrayBytesMax = 32 << 20;
 
-    // The test of one document cannot pause. A few tests are allowed at any size.
-    private const int TestedBytesMax = 16 << 20;
-    private const int FewTests = 8;
-
     private readonly QueryPlan _plan = task.Plan;
     private readonly CandidateQueue _candidates = new(task);
+    private readonly DocumentProbe _probe = new(task.Plan, now, slicer);
     private readonly List<FoundRow> _rows = [];
-    private ExcerptReader? _excerpts;
     private SearchOutcome _outcome;
     private Total _total;
     private long _entryCount;
@@ -144,7 +137,7 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
         var tree = Read(key, source);
         var excerpt = await ExcerptOf(key, tree, source);
         if (PositionOf(key, excerpt) is { } position) _candidates.Add(key, position, source);
-        await Spend(WorkOf(tree, excerpt));
+        await Spend(_probe.WorkOf(tree, excerpt));
     }
 
     private async Sliced Examine(Candidate candidate, HashSet<Key> drafted)
@@ -167,13 +160,13 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
         var excerpt = isMatch && _plan.Summed is null ? default : await ExcerptOf(key, tree, candidate.Source);
         if (isMatch || candidate.Position.AsSpan().SequenceEqual(PositionOf(key, excerpt)))
             Add(await RowOf(new FoundRow(candidate.Position, key, Json: default), tree, candidate.Source.Durable), excerpt);
-        await Spend(WorkOf(tree, excerpt));
+        await Spend(_probe.WorkOf(tree, excerpt));
     }
 
     /// <summary>Many replicas search for one page of a plain bucket, and most of their large values would not be on it.</summary>
     private async Sliced<FoundRow> RowOf(FoundRow match, ItemTree tree, DurableState replica)
     {
-        if (!task.ReturnsValues || TypeOf(tree) is not { } type) return match;
+        if (!task.ReturnsValues || DocumentProbe.TypeOf(tree) is not { } type) return match;
 
         var isLarge = tree.ByteCount > Math.Max(task.BytesMax, replica.Options.LargeKeyBytes);
         if (isLarge && Drafts is null) return match with { Bytes = tree.ByteCount };
@@ -185,9 +178,6 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
         return new FoundRow(match.Position, match.Key, await type.ReadJson(tree, replica.Table, now, slicer));
     }
-
-    private long WorkOf(ItemTree tree, ReadOnlyMemory<byte> excerpt) =>
-        ReadBytes + tree.ByteCount + ((_plan.Weight - 1L) * (excerpt.Length + Slicer.LookupBytes));
 
     private void Add(FoundRow row, ReadOnlyMemory<byte> excerpt)
     {
@@ -204,35 +194,22 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
     private byte[]? PositionOf(Key key, ReadOnlyMemory<byte> excerpt)
     {
-        if (_plan.Weight > FewTests && (long)excerpt.Length * _plan.Weight > TestedBytesMax)
-        {
-            _outcome = SearchOutcome.TooManyTests;
-            _rows.Clear();
-            _rows.Add(new FoundRow([], key, Json: default));
-            return null;
-        }
+        if (!_probe.IsTooLarge(excerpt)) return _probe.PositionOf(key, excerpt);
 
-        try
-        {
-            return _plan.PositionOf(key.NameBytes, excerpt);
-        }
-        catch (Exception error) when (TupleFinder.IsDamage(error))
-        {
-            return null;
-        }
+        _outcome = SearchOutcome.TooManyTests;
+        _rows.Clear();
+        _rows.Add(new FoundRow([], key, Json: default));
+        return null;
     }
 
     private async Sliced<ReadOnlyMemory<byte>> ExcerptOf(Key key, ItemTree tree, SearchedIndex source)
     {
-        if (TypeOf(tree) is not { } type) return default;
+        if (DocumentProbe.TypeOf(tree) is not { } type) return default;
 
-        _excerpts ??= type.ReaderOf(_plan.Members);
-        var excerpt = await _excerpts.Read(tree, source.Durable.Table, now, slicer);
+        var excerpt = await _probe.Read(tree, type, source.Durable.Table);
         if (excerpt.Json.IsEmpty) Gone.Add(key);
         return excerpt.Json;
     }
-
-    private static IHasMembers? TypeOf(ItemTree tree) => tree.IsEmpty ? null : ItemLayout.Of(tree.Type) as IHasMembers;
 
     private ItemTree Read(Key key, SearchedIndex source)
     {

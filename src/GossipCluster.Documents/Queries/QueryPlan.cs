@@ -1,10 +1,12 @@
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries.Scans;
 using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Queries;
 
-/// <summary>How one index answers a <see cref="Search"/>: the entries to read, and the tests that remain.</summary>
+/// <summary>How one index answers a <see cref="Search"/>: the entries to read, and the tests that remain. Or else a scan.</summary>
 /// <remarks>Another node gets the search with the name of the index, and derives the same plan.</remarks>
 public sealed class QueryPlan
 {
@@ -31,7 +33,22 @@ public sealed class QueryPlan
     public Search Search { get; }
 
     /// <summary>True if the result is a count or a sum.</summary>
-    public bool IsTotal => Search.Counts || Search.Sum is not null;
+    public bool IsTotal => Search.Counts || Search.Sum is not null || Search.Group is not null;
+
+    /// <summary>True if no index fits. The <see cref="Path"/> then only gives the order: see <see cref="Scans.LocalScan"/>.</summary>
+    public bool IsScan => Search.Index is null;
+
+    /// <summary>What all nodes must be able to read; null if those of 0.6 can.</summary>
+    public Capability? Needs => IsScan || IsComputed ? Capability.FreeQueries : null;
+
+    /// <summary>True if the condition tests nothing.</summary>
+    public bool MatchesAll => _condition.Terms.Count == 0;
+
+    internal bool IsComputed { get; init; }
+
+    internal Condition Condition => _condition;
+
+    internal GroupedBy? Grouped { get; init; }
 
     internal IndexPath Path { get; }
 
@@ -50,7 +67,8 @@ public sealed class QueryPlan
     internal int Weight { get; }
 
     /// <summary>The members that it needs to place a document and to add it up.</summary>
-    internal IEnumerable<IndexedMember> Members => _condition.Members.Concat(Path.Shape.Members).Concat(Summed is null ? [] : [Summed]);
+    internal IEnumerable<IndexedMember> Members =>
+        _condition.Members.Concat(Path.Shape.Members).Concat(Summed is null ? [] : [Summed]).Concat(Grouped?.Operand.Members ?? []);
 
     /// <summary>Where a document appears; null if it does not match.</summary>
     internal byte[]? PositionOf(ReadOnlySpan<byte> name, ReadOnlyMemory<byte> json) =>
@@ -96,7 +114,10 @@ public sealed class QueryPlan
     {
         try
         {
-            return search?.Index is { } index ? new QueryPlanner(search).PlanFor(IndexShape.Of(index), isNamed: true) : null;
+            if (search is null) return null;
+
+            var planner = new QueryPlanner(search);
+            return search.Index is { } index ? planner.PlanFor(IndexShape.Of(index), isNamed: true) : planner.Scan();
         }
         catch (FormatException)
         {

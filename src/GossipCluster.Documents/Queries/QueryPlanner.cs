@@ -1,4 +1,5 @@
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries.Scans;
 using GossipCluster.Json;
 using GossipCluster.Json.Conditions;
 
@@ -15,8 +16,8 @@ public sealed class QueryPlanner
     private readonly IndexedMember? _sum;
     private readonly Total? _sumOfDefault;
 
-    // Lists of values come first, beginning with the shortest.
-    private readonly List<Condition.Test> _needs;
+    private readonly Operand? _group;
+    private readonly IndexNeeds _needs;
     private readonly List<IndexPart> _givenOrder;
     private readonly List<IndexPart> _order;
 
@@ -32,7 +33,8 @@ public sealed class QueryPlanner
         _sum = Read("sum", search.Sum, ParseMember);
         _sumOfDefault = Total.OfMember(_defaults[_sum]);
         _all = new Condition.All([.. TestOfFirst(search), .. _where.Terms, .. _scope.Terms]);
-        _needs = [.. _all.Needs.OrderBy(RankOf)];
+        _group = Read("group", search.Group, ParseGroup);
+        _needs = new IndexNeeds(_all);
         _givenOrder = Read("order", search.Order, ParseOrder) ?? [];
         _order = Effective(_givenOrder);
     }
@@ -43,12 +45,11 @@ public sealed class QueryPlanner
         get
         {
             var needs = _where.Needs.Where(need => need.Operand.Member is not null).OrderBy(need => !need.Values.IsList).ToList();
-            var isReversed = _order is [.., { Operand.Member: null } key] ? key.IsDescending : _order is [{ IsDescending: true }, ..];
-            var ordering = _order.Where(part => part.Operand.Member is not null).ToList();
+            var ordering = OrderingParts;
             var listed = needs.Where(need => need.Values.IsList && !ordering.Exists(part => part.Operand.IsSameAs(need.Operand)));
             var ranged = needs.Where(need => !need.Values.IsList && _order.Count == 0).Take(1);
             var leading = listed.Concat(ranged).Select(need => need.Operand.ToString()).Distinct(StringComparer.Ordinal).ToList();
-            var trailing = ordering.ConvertAll(part => (part with { IsDescending = part.IsDescending != isReversed }).ToString());
+            var trailing = ordering.ConvertAll(part => part.ToString());
 
             // Long lists for several members can have too many combinations.
             var counts = Enumerable.Range(0, Math.Min(leading.Count, IndexShape.PartsMax - trailing.Count) + 1).Reverse();
@@ -57,15 +58,78 @@ public sealed class QueryPlanner
         }
     }
 
+    /// <summary>The indexes that would let a scan read fewer documents, beginning with the best.</summary>
+    public IEnumerable<string> HelpfulIndexes
+    {
+        get
+        {
+            var alternatives = _where.Terms.OfType<Condition.Either>().SelectMany(either => either.Parts);
+            var tests = _where.Needs.Concat(alternatives.SelectMany(part => part.Needs.Take(1)));
+            var needs = tests.Where(need => need.Operand.Member is not null);
+            string?[] names =
+            [
+                FittingIndex,
+                .. needs.OrderBy(need => !need.Values.IsList).Select(need => NameOf([need.Operand.ToString()])),
+                NameOf([.. OrderingParts.Select(part => part.ToString())]),
+            ];
+            return names.OfType<string>().Where(name => name != IndexList.Keys || _order.Count > 0).Distinct(StringComparer.Ordinal);
+        }
+    }
+
+    /// <summary>What the search tests and sorts by, without its values.</summary>
+    public string Outline
+    {
+        get
+        {
+            var members = _where.Members.Select(member => member.Identity).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
+            (string Word, string Text)[] parts =
+                [("where", string.Join(',', members)), ("order", string.Join(',', _order)), ("group", $"{_group}")];
+            var named = parts.Where(part => part.Text.Length > 0).Select(part => $"{part.Word} {part.Text}");
+            return string.Join(' ', named.DefaultIfEmpty("all"));
+        }
+    }
+
+    /// <summary>True if nodes of 0.6 cannot read the search, even if an index fits it.</summary>
+    public bool IsComputed => _group is not null || _all.IsComputed || _givenOrder.Exists(part => part.Operand.IsComputed);
+
+    /// <summary>True if an index with the order is read backwards. Its keys always ascend.</summary>
+    private bool IsReversed => _order is [.., { Operand.Member: null } key] ? key.IsDescending : _order is [{ IsDescending: true }, ..];
+
+    /// <summary>The parts of that index.</summary>
+    private List<IndexPart> OrderingParts =>
+        [.. from part in _order where part.Operand.Member is not null select part with { IsDescending = part.IsDescending != IsReversed }];
+
     private bool IsNeverMet => _all.Terms.Any(term => term is Condition.Either { Parts: [] } or Condition.Test { Values.Ranges: [] });
 
     /// <summary>A plan for each index that fits, beginning with the best.</summary>
     public IReadOnlyList<QueryPlan> PlansFor(IndexList indexes)
     {
         ArgumentNullException.ThrowIfNull(indexes);
+        if (_group is not null) return [];
+
         var shapes = indexes.Shapes.Where(shape => _search.Index is null || _search.Index == shape.Name);
         var plans = shapes.Select(shape => PlanFor(shape, isNamed: _search.Index is not null)).OfType<QueryPlan>();
         return [.. plans.OrderBy(plan => (-plan.Path.Narrowing, plan.ReadsToTest, plan.Path.Shape.Parts.Count))];
+    }
+
+    /// <summary>The plan that needs no index. Its order is that of an index with just the members of the order.</summary>
+    public QueryPlan Scan()
+    {
+        var path = new IndexPath(IndexShape.OfOrder(OrderingParts), lists: [], range: null)
+        {
+            IsDescending = IsReversed != _search.IsDescending,
+            IsEmpty = IsNeverMet,
+            Defaults = _order.ConvertAll(part => DefaultOf(part.Operand)),
+        };
+
+        // A test for listed values rejects the most documents, which then need no other test.
+        var condition = new Condition.All([.. _all.Terms.OrderBy(term => term is not Condition.Test { Values.IsList: true })]);
+        return new QueryPlan(_search with { Index = null }, path, condition)
+        {
+            Summed = _sum,
+            SumOfDefault = _sumOfDefault,
+            Grouped = _group is null ? null : new GroupedBy(_group, _defaults[_group.Member]),
+        };
     }
 
     /// <summary>Null if the index does not fit.</summary>
@@ -79,19 +143,19 @@ public sealed class QueryPlanner
         if (!isNamed && !narrows) return null;
 
         var condition = isNamed ? new Condition.All([.. _all.Terms, .. shape.Where.Terms]) : _all;
-        return new QueryPlan(_search with { Index = shape.Name }, path, condition) { Summed = _sum, SumOfDefault = _sumOfDefault };
-    }
-
-    private static int RankOf(Condition.Test need)
-    {
-        if (need.Values.IsList) return need.Values.Ranges.Count;
-        return need.IsRange ? int.MaxValue - 1 : int.MaxValue;
+        var named = _search with { Index = shape.Name, Budget = 0 };
+        return new QueryPlan(named, path, condition)
+        {
+            Summed = _sum,
+            SumOfDefault = _sumOfDefault,
+            IsComputed = IsComputed || shape.IsComputed,
+        };
     }
 
     private static string NameOf(string[] parts) => parts switch
     {
         [] => IndexList.Keys,
-        [['/' or 'l', ..] only] => only,
+        [var only] when !only.StartsWith('"') && !only.StartsWith("desc(", StringComparison.Ordinal) => only,
         _ => $"({string.Join(',', parts)})",
     };
 
@@ -110,6 +174,14 @@ public sealed class QueryPlanner
 
     private static IndexedMember ParseMember(string text) =>
         JsonPointer.IsValid(text) ? new IndexedMember(text) : throw new FormatException("it must be a JSON pointer such as /total");
+
+    private static Operand ParseGroup(string text)
+    {
+        var reader = new PartReader(text);
+        var operand = reader.ReadOperand();
+        reader.End();
+        return operand with { KeepsSpelling = true };
+    }
 
     private static List<IndexPart> ParseOrder(string text)
     {
@@ -133,7 +205,7 @@ public sealed class QueryPlanner
     private List<IndexPart> Effective(List<IndexPart> order)
     {
         List<IndexPart> effective = [];
-        if (_search.Counts || _sum is not null) return effective;
+        if (_search.Counts || _sum is not null || _group is not null) return effective;
 
         foreach (var part in order)
         {
@@ -144,24 +216,22 @@ public sealed class QueryPlanner
         return effective;
     }
 
-    private bool IsConstant(Operand operand) => NeedOf(operand)?.Values is { IsList: true } values
+    private bool IsConstant(Operand operand) => _needs.Of(operand)?.Values is { IsList: true } values
         && (DefaultOf(operand) is { } standard && values.Contains(standard) ? values.Except(ValueSet.Missing) : values).Ranges.Count == 1;
 
-    private byte[]? DefaultOf(Operand operand) => _defaults[operand.Member] is { IsEmpty: false } text ? operand.ValueOf(text.Span) : null;
-
-    private Condition.Test? NeedOf(Operand operand) => _needs.Find(need => need.Operand.IsSameAs(operand));
+    private byte[]? DefaultOf(Operand operand) => _defaults[operand.Member] is { IsEmpty: false } text ? operand.ResultOf(text) : null;
 
     /// <summary>Fixes as many leading members as the order allows. Null if the index lacks the order.</summary>
     private IndexPath? PathIn(IndexShape shape, List<IndexPart> order)
     {
-        var lists = ListsFor(shape);
+        // A query with only bounds keeps its value in the cursor.
+        var lists = _search is { First: not null, Order: null, Where: null } ? [] : _needs.ListsFor(shape);
         for (var count = lists.Count; count >= 0; count--)
         {
             List<IndexPart> rest = [.. shape.Parts.Skip(count), new IndexPart(Operand.OfKey)];
             if (DirectionOf(rest, order) is not { } isDescending) continue;
 
-            var range = NeedOf(rest[0].Operand);
-            return new IndexPath(shape, lists[..count], range is not null && FitsAfter(lists[..count], range) ? range : null)
+            return new IndexPath(shape, lists[..count], _needs.RangeAfter(lists[..count], shape))
             {
                 IsDescending = isDescending != _search.IsDescending,
                 IsEmpty = IsNeverMet,
@@ -171,24 +241,6 @@ public sealed class QueryPlanner
 
         return null;
     }
-
-    /// <summary>The tests that list the values of the first members. A query with only bounds keeps its value in the cursor.</summary>
-    private List<Condition.Test> ListsFor(IndexShape shape)
-    {
-        List<Condition.Test> lists = [];
-        if (_search is { First: not null, Order: null, Where: null }) return lists;
-
-        foreach (var part in shape.Parts)
-        {
-            if (NeedOf(part.Operand) is not { Values.IsList: true } list || !FitsAfter(lists, list)) break;
-            lists.Add(list);
-        }
-
-        return lists;
-    }
-
-    private static bool FitsAfter(List<Condition.Test> lists, Condition.Test next) =>
-        lists.Aggregate((long)next.Values.Ranges.Count, (count, list) => count * list.Values.Ranges.Count) <= IndexPath.RunsMax;
 
     /// <summary>True if the parts give the order when they are read backwards; null if they give it in neither direction.</summary>
     private static bool? DirectionOf(List<IndexPart> parts, List<IndexPart> order)

@@ -15,15 +15,33 @@ public sealed record Search
             new Search { Index = index, Where = where, Scope = scope, Order = order, Defaults = defaults, Sum = sum },
         search => (search.Index, search.Where, search.Scope, search.Order, search.Defaults, search.Sum));
 
-    internal static readonly Form<Search> Form = Fields(
+    private static readonly Form<Search> WithIndex = Fields(
         Texts, Flag, Flag, Optional(FirstValues.Form),
         (texts, counts, descends, first) => texts with { Counts = counts, IsDescending = descends, First = first },
         search => (search, search.Counts, search.IsDescending, search.First));
 
+    private static readonly Form<int> Documents = Number(0, int.MaxValue, "a budget");
+
+    /// <summary>Only a scan has a group and a budget. Nodes of 0.6 never get one.</summary>
+    internal static readonly Form<Search> Form = new(
+        (ref reader) =>
+        {
+            var search = WithIndex.Read(ref reader);
+            return search is { Index: null } ? search with { Group = Words.Read(ref reader), Budget = Documents.Read(ref reader) } : search;
+        },
+        (writer, search) =>
+        {
+            WithIndex.Write(writer, search);
+            if (search.Index is not null) return;
+
+            Words.Write(writer, search.Group);
+            Documents.Write(writer, search.Budget);
+        });
+
     /// <summary>The index to use, even if it must be read whole; null to choose one.</summary>
     public string? Index { get; init; }
 
-    /// <summary>A condition that an index must narrow down.</summary>
+    /// <summary>The condition of the client. Unless an index narrows it down, the query is a scan.</summary>
     public string? Where { get; init; }
 
     /// <summary>A further condition, which needs no index.</summary>
@@ -40,6 +58,12 @@ public sealed record Search
 
     /// <summary>True for the number of matches instead of their keys.</summary>
     public bool Counts { get; init; }
+
+    /// <summary>The operand whose values each get their own total; null for one total.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>The most documents that a scan may read for one answer.</summary>
+    public int Budget { get; init; }
 
     /// <summary>True to reverse the order.</summary>
     public bool IsDescending { get; init; }

@@ -16,8 +16,13 @@ internal sealed record SearchTask(Key Bucket, QueryPlan Plan, byte[]? After, int
 {
     public const int LimitMax = 1000;
 
+    /// <summary>A scan can return more keys at once, because each further page costs another scan.</summary>
+    public const int ScannedKeysMax = 10_000;
+
+    private static readonly Form<int> RowCount = Number(1, ScannedKeysMax, "a number of rows");
+
     public static readonly Form<SearchTask> Form = Fields(
-        Key.Form, QueryPlan.Form, Optional(IndexPosition.Form), Number(1, LimitMax, "a number of rows"), Number(1, 4 << 20, "a size"), Flag,
+        Key.Form, QueryPlan.Form, Optional(IndexPosition.Form), RowCount, Number(1, 4 << 20, "a size"), Flag,
         (bucket, plan, after, limit, bytes, values) => new SearchTask(bucket, plan, after, limit, bytes, values),
         task => (task.Bucket, task.Plan, task.After, task.Limit, task.BytesMax, task.ReturnsValues));
 }

@@ -23,6 +23,7 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
     {
         var selection = request.Selection;
         var definition = new IndexDefinition(selection.Bucket.Type, n, selection.Index);
+        var needsNoIndex = hashes is not null && selection.Index is IndexSelection.NoIndex;
         List<SearchedPartition> searched = new(request.Asked.Count);
         List<Source> sources = new(request.Asked.Count);
         for (var place = 0; place < request.Asked.Count; place++)
@@ -32,18 +33,19 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
             if (!shard.Owns(address)) continue;
 
             if (replicas.Find(address) is not { IsVacant: false } hosted) searched.Add(Empty(asked, isSurvey: hashes is not null));
+            else if (needsNoIndex) sources.Add(new(hosted, Index: null, asked, hashes![place]));
             else if (builder.Find(hosted, definition) is { IsBuilt: true } index) sources.Add(new(hosted, index, asked, hashes?[place]));
             else searched.Add(new(asked.Partition, builder.HasRoomFor(definition) ? IndexState.Building : IndexState.NoMemory));
         }
 
         var longArrays = selection with { Range = PositionRange.LongArrays, Limit = IndexReply.UnplacedMax };
-        var unplaced = Merge(sources.FindAll(source => hashes is null && source.Index.HasLongArrays), longArrays);
+        var unplaced = Merge(sources.FindAll(source => hashes is null && source.Index!.HasLongArrays), longArrays);
         var budget = LogEntriesMax;
         foreach (var (hosted, index, (_, known, decided), hash) in sources)
         {
             var isBehind = decided is null ? shard.IsBehind(hosted, request.RingVersion) : !hosted.HasAll(decided);
             var state = isBehind ? IndexState.Behind : IndexState.UpToDate;
-            var needsClock = hash is null ? known is not null || (index.HasSums && decided is null) : hash != hosted.ClockHash;
+            var needsClock = hash is null ? known is not null || (index!.HasSums && decided is null) : hash != hosted.ClockHash;
             var named = known is null ? null : NameChanges(hosted.Replica, known, selection.Bucket, unplaced, ref budget);
             searched.Add(new SearchedPartition(hosted.Address.Partition, state, needsClock ? hosted.Replica.Clock : null, named));
         }
@@ -71,7 +73,7 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
 
         void AddHead(Source source, PositionRange range)
         {
-            if (source.Index.FirstIn(range, selection.Bucket) is { } first) heads.Enqueue(source, first);
+            if (source.Index!.FirstIn(range, selection.Bucket) is { } first) heads.Enqueue(source, first);
         }
     }
 
@@ -100,5 +102,5 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
         return replica.Durable.Keys.PackedBytesOf(key) ?? replica.Durable.TreeOf(key).ByteCount;
     }
 
-    private readonly record struct Source(HostedReplica Hosted, ReplicaIndex Index, AskedPartition Asked, ulong? ClockHash);
+    private readonly record struct Source(HostedReplica Hosted, ReplicaIndex? Index, AskedPartition Asked, ulong? ClockHash);
 }

@@ -18,6 +18,9 @@ internal sealed record IndexSelection(Key Bucket, string Index, PositionRange Ra
 {
     public const int LimitMax = 1024;
 
+    /// <summary>The index in the survey for a scan.</summary>
+    public const string NoIndex = "";
+
     private const int Descending = 1;
     private const int ByMoment = 2;
 

@@ -12,15 +12,18 @@ using GossipCluster.Documents.Indexes;
 namespace GossipCluster.Documents.Shards;
 
 /// <summary>Gives the draft of an atomic bucket its indexes, and makes the unique ones its constraint.</summary>
-internal sealed class IndexedBuckets(ShardContext shard, IndexBuilder indexes) : IBucketFeature
+internal sealed class IndexedBuckets(ShardContext shard, IndexBuilder indexes, ScanAnswers scans) : IBucketFeature
 {
     public void Begin(BucketDraft bucket, HostedReplica hosted, WriteCommand write)
     {
         if (UniqueIndexesFor(hosted, write) is [_, ..] unique) bucket.Constraint = new UniqueConstraint(unique);
         if (write.Operation is OnBucket { Type: DataType.Document }) bucket.Features = bucket.Features.With(FinderFor(hosted, write.Key));
+        if (write.Operation is TakeMoment) bucket.Features = bucket.Features.With(TakerFor(hosted));
     }
 
     public Sliced End(BucketDraft bucket, WriteCommand write) => default;
+
+    private MomentTaker TakerFor(HostedReplica hosted) => bucket => scans.Keep(bucket, hosted.Address.Partition);
 
     private IndexFinder FinderFor(HostedReplica hosted, Key bucket) =>
         name => indexes.Find(hosted, new IndexDefinition(bucket.Type, hosted.Address.N, name));

@@ -25,17 +25,14 @@ internal sealed class PageResults : SearchResults
 
     public override List<SearchSource> NextSources() => _sources.FindAll(MayHaveMore);
 
-    public override void Add(IReadOnlyList<FoundRow> rows)
+    public override void Add(Findings findings)
     {
-        foreach (var row in rows)
-        {
-            if (_seen.Add(row.Key)) _matches.Add(row.Position, QueryMatch.Of(row), row.Bytes);
-        }
+        foreach (var row in findings.Rows) Add(row);
     }
 
-    public override void AddRead(FoundRow row, Total total)
+    public override void AddRead(FoundRow row, ReadOnlyMemory<byte> json, Total total)
     {
-        if (_query.After is null || _order.Compare(row.Position, _query.After) > 0) Add([row]);
+        if (_query.After is null || _order.Compare(row.Position, _query.After) > 0) Add(row);
     }
 
     public override QueryReply.Page? TryFinish(bool isLate)
@@ -43,6 +40,11 @@ internal sealed class PageResults : SearchResults
         var open = NextSources();
         if (open.Count == 0) return PageUpTo(_matches.HasMore || _sources.Exists(source => !source.HasEnded) ? _matches.End : null);
         return isLate && open.TrueForAll(source => source.HasBegun) ? PageUpTo(open.Select(source => source.Reached!).Min(_order)) : null;
+    }
+
+    private void Add(FoundRow row)
+    {
+        if (_seen.Add(row.Key)) _matches.Add(row.Position, QueryMatch.Of(row), row.Bytes);
     }
 
     private bool MayHaveMore(SearchSource source) =>

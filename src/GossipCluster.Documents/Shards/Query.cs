@@ -4,6 +4,7 @@ using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Queries.Scans;
 
 namespace GossipCluster.Documents.Shards;
 
@@ -16,11 +17,24 @@ public sealed record Query(Key Bucket, QueryFilter? Filter, ReadQuorum Quorum)
     /// <summary>The greatest <see cref="Limit"/>.</summary>
     public const int LimitMax = SearchTask.LimitMax;
 
+    /// <summary>The greatest <see cref="Limit"/> of a scan that returns only keys.</summary>
+    public const int ScannedKeysMax = SearchTask.ScannedKeysMax;
+
+    /// <summary>The greatest <see cref="Skip"/>.</summary>
+    public const int SkipMax = 10_000;
+
     /// <summary>How replicas search for documents; null to read the candidates of <see cref="Filter"/>.</summary>
     public QueryPlan? Plan { get; init; }
 
-    /// <summary>The name of the index.</summary>
-    public string Index => Plan?.Search.Index ?? Filter!.Index;
+    /// <summary>The name of the index. That of a scan is <c>scan</c>, with its order in parentheses.</summary>
+    public string Index => Plan?.Path.Shape.Name ?? Filter!.Index;
+
+    /// <summary>How many results to leave out before the page.</summary>
+    /// <value>0 to <see cref="SkipMax"/>.</value>
+    public int Skip { get; init; }
+
+    /// <summary>The greatest <see cref="Limit"/> for a page without values.</summary>
+    public int KeysMax => Plan is { IsScan: true } ? ScannedKeysMax : LimitMax;
 
     /// <summary>The client, for the log of slow requests.</summary>
     public IRequestSource? Source { get; init; }
@@ -49,6 +63,10 @@ public sealed record Query(Key Bucket, QueryFilter? Filter, ReadQuorum Quorum)
     /// <summary>The position at which the previous page has ended: see <see cref="QueryCursor"/>.</summary>
     internal byte[]? After { get; init; }
 
+    /// <summary>True if a scan has read a quarter of its budget or more.</summary>
+    public bool IsLargeScan(QueryReply reply) => Plan is { IsScan: true, Search.Budget: var budget }
+        && (reply is QueryReply.OverBudget || (reply is QueryReply.Page page && 4 * page.Cost.Reads >= budget));
+
     internal SearchTask TaskAfter(byte[]? position) => new(Bucket, Plan!, position, Limit, BytesMax, ReturnsValues && !Plan!.IsTotal);
 }
 
@@ -76,6 +94,9 @@ public abstract record QueryReply
         /// <summary>For a count or a sum, the part of it between the two cursors. The page then has no matches.</summary>
         public Total? Total { get; init; }
 
+        /// <summary>The totals by their values, in order; null unless the query has a group.</summary>
+        public IReadOnlyList<GroupTotal>? Groups { get; init; }
+
         /// <summary>How much the query has read for this page.</summary>
         public QueryCost Cost { get; init; }
     }
@@ -89,8 +110,11 @@ public abstract record QueryReply
     /// <summary>400: a match has a value that a sum cannot include.</summary>
     public sealed record NotANumber(string Sentence) : QueryReply;
 
-    /// <summary>413: the condition has too many tests for a large document.</summary>
+    /// <summary>413: the condition has too many tests for a large document, or the query too many groups.</summary>
     public sealed record TooLarge(string Sentence) : QueryReply;
+
+    /// <summary>400: no index fits, and a scan would read more documents than its budget.</summary>
+    public sealed record OverBudget : QueryReply;
 
     /// <summary>The read of a candidate has failed with this reply.</summary>
     public sealed record ReadFailed(ReadReply Reply) : QueryReply;

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.IO.Hashing;
 using System.Text;
 using GossipCluster.Documents.Indexes;
+using GossipCluster.Documents.Queries;
 using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Shards;
@@ -29,6 +30,16 @@ public static class QueryCursor
         // Pages that began with version 0.5 keep its order.
         if (query.Filter is not { } filter || Of(query, position, TimeOrder.ByText) != cursor) return null;
         return query with { After = position, Filter = filter.ByText, Plan = filter.Times == TimeOrder.ByText ? query.Plan : null };
+    }
+
+    /// <summary>Continues with the plan that has made a cursor, also if a better index was declared since.</summary>
+    public static Query? Resume(Query query, IEnumerable<QueryPlan?> plans, string cursor) =>
+        Resume(query, plans, cursor, IndexRules.Default);
+
+    internal static Query? Resume(Query query, IEnumerable<QueryPlan?> plans, string cursor, IndexRules rules)
+    {
+        var resumed = plans.Select(plan => Resume(query with { Plan = plan }, cursor)).FirstOrDefault(one => one is not null);
+        return rules.KeepsPlans || resumed is null ? resumed : resumed with { Plan = plans.First() };
     }
 
     internal static string Of(Query query, byte[] position) => Of(query, position, query.Filter?.Times ?? TimeOrder.ByMoment);

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Queries;
+using GossipCluster.Documents.Queries.Scans;
 
 namespace GossipCluster.Documents.Shards;
 
@@ -40,8 +41,17 @@ internal static class QueryFailures
             new QueryReply.TooLarge($"The tested members of '{row.Key.Name}' are too large for {plan.Weight} tests. Send fewer tests."),
         { Outcome: SearchOutcome.NoMemory } =>
             new QueryReply.Incomplete("A node does not have enough free memory for so large a document. Try again, or ask only for keys."),
-        _ => ReplicaLost,
+        { Outcome: SearchOutcome.OverBudget } => new QueryReply.OverBudget(),
+        { Outcome: SearchOutcome.TooManyGroups } => TooManyGroups,
+        _ => plan.IsScan ? ScanEnded : ReplicaLost,
     };
+
+    public static QueryReply ScanEnded { get; } = Incomplete(
+        QueryObstacle.ReplicaLost,
+        "No index fits the query, and its scan has not ended in time. Try again, send a longer timeout, or declare an index.");
+
+    public static QueryReply TooManyGroups { get; } = new QueryReply.TooLarge(
+        $"The query has more than {GroupTotals.CountMax} groups, or their values have more than {GroupTotals.ValueBytesMax} bytes.");
 
     public static QueryReply TooManyLongArrays { get; } = Incomplete(
         QueryObstacle.NeedsCandidates,

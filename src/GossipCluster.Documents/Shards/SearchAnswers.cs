@@ -43,11 +43,9 @@ internal sealed class SearchAnswers(ShardContext shard, HostedReplicas replicas,
     {
         var definition = new IndexDefinition(request.Task.Bucket.Type, n, request.Task.Plan.Path.Shape.Name);
         List<SearchedIndex> sources = new(request.Searched.Count);
-        foreach (var (partition, clock) in request.Searched)
+        foreach (var surveyed in request.Searched)
         {
-            var address = new ReplicaAddress(n, partition);
-            if (!shard.Owns(address) || replicas.Find(address) is not { } hosted) return null;
-            if (!ReferenceEquals(clock, hosted.Replica.Clock) && !hosted.HasAll(clock)) return null;
+            if (surveyed.FindIn(shard, replicas, n) is not { } hosted) return null;
             if (builder.Find(hosted, definition) is not { IsBuilt: true } index) return null;
             sources.Add(new SearchedIndex(hosted.Replica.Durable, index));
         }

@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Coordination;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Queries;
 using static GossipCluster.Core.Wire.Forms;
@@ -18,7 +19,16 @@ internal sealed record SurveyRequest(IndexRequest Request, IReadOnlyList<ulong> 
 }
 
 /// <summary>A partition, and the clock that its replica had in a survey.</summary>
-internal readonly record struct SurveyedPartition(int Partition, DotSet Clock);
+internal readonly record struct SurveyedPartition(int Partition, DotSet Clock)
+{
+    /// <summary>Null unless the shard still has a replica with that clock.</summary>
+    public HostedReplica? FindIn(ShardContext shard, HostedReplicas replicas, int n)
+    {
+        var address = new ReplicaAddress(n, Partition);
+        if (!shard.Owns(address) || replicas.Find(address) is not { } hosted) return null;
+        return ReferenceEquals(Clock, hosted.Replica.Clock) || hosted.HasAll(Clock) ? hosted : null;
+    }
+}
 
 /// <summary>Asks a shard to search several partitions. It is addressed to the first, and answered by <see cref="SearchReply"/>.</summary>
 /// <param name="Call">The caller's number.</param>

@@ -34,16 +34,19 @@ internal sealed class SearchSource(NodeName node, List<SurveyedPartition> partit
 /// <summary>Puts the answer of a <see cref="SurveyedSearch"/> together.</summary>
 internal abstract class SearchResults
 {
+    /// <summary>Why the parts make no answer; null if they do.</summary>
+    public virtual QueryReply? Failure => null;
+
     /// <summary>The sources to search next. There is one, unless <see cref="TryFinish"/> has a result.</summary>
     public abstract List<SearchSource> NextSources();
 
-    /// <summary>Adds rows that a source has found.</summary>
-    public virtual void Add(IReadOnlyList<FoundRow> rows)
+    /// <summary>Adds what a source has found.</summary>
+    public virtual void Add(Findings findings)
     {
     }
 
     /// <summary>Adds a match that the sources skip. It can lie before the cursor.</summary>
-    public abstract void AddRead(FoundRow row, Total total);
+    public abstract void AddRead(FoundRow row, ReadOnlyMemory<byte> json, Total total);
 
     /// <summary>Null if more searches are needed. A late query ends as soon as its cursor would move on.</summary>
     public abstract QueryReply.Page? TryFinish(bool isLate);

@@ -6,7 +6,11 @@ using GossipCluster.Documents.Queries;
 namespace GossipCluster.Documents.Shards;
 
 /// <summary>A search of some partitions on the node that a survey has chosen for them.</summary>
-internal sealed record SearchOrder(NodeName Node, ReplicaAddress Address, SearchRequest Request);
+internal sealed record SearchOrder(NodeName Node, ReplicaAddress Address, SearchRequest Request)
+{
+    /// <summary>Null unless the search is a scan.</summary>
+    public ScanTerms? Scan { get; init; }
+}
 
 /// <summary>Sends the searches of this shard's partitions to their nodes, and waits for the results.</summary>
 internal sealed class Searches(ShardContext shard) : ShardPart, IHasRequests
@@ -22,13 +26,18 @@ internal sealed class Searches(ShardContext shard) : ShardPart, IHasRequests
     /// <summary>The result is <see cref="Findings.NotReady"/> if the node does not answer in time.</summary>
     public void Begin(IReply<Findings> client, SearchOrder order, TimeSpan timeout)
     {
-        var request = order.Request with { Call = shard.NextNumber(), Time = timeout / 2 };
+        // A scan has no result before its end, so it gets all the time.
+        var request = order.Request with { Call = shard.NextNumber(), Time = order.Scan is null ? timeout / 2 : timeout };
         var search = new RunningSearch(client, order with { Request = request }, shard.Now + timeout);
         _running.Add(request.Call, search);
         Ask(search);
     }
 
-    public override void AddRoutes(Routes routes) => routes.On<SearchReply>((_, reply) => End(reply.Call, reply.Findings));
+    public override void AddRoutes(Routes routes)
+    {
+        routes.On<SearchReply>((_, reply) => End(reply.Call, reply.Findings));
+        routes.On<ScanReply>((_, reply) => End(reply.Call, reply.Findings));
+    }
 
     public override void Tick()
     {
@@ -44,7 +53,8 @@ internal sealed class Searches(ShardContext shard) : ShardPart, IHasRequests
     {
         search.AskAt = shard.Now + LatencyEstimate.Doubled(AskAgainAfter, search.TimesAsked);
         search.TimesAsked++;
-        shard.Send(search.Order.Node, search.Order.Address, search.Order.Request);
+        var (node, address, request) = search.Order;
+        shard.Send(node, address, search.Order.Scan is { } terms ? new ScanRequest(request, terms) : request);
     }
 
     private void End(ulong call, Findings findings)

@@ -20,6 +20,8 @@ namespace GossipCluster.Documents.Shards;
 /// </remarks>
 internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrategy
 {
+    private const int UnevenDocuments = 1_000;
+
     private readonly Queue<(Key Key, int Bytes)> _named = [];
     private readonly List<Key> _reading = [];
 
@@ -30,6 +32,7 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
     private QueryReply.Page? _page;
     private QueryReply? _failure;
     private QueryCost _cost;
+    private int _partitionCount;
     private bool _isPartial;
 
     public override QueryCost Cost => _cost;
@@ -39,7 +42,7 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
     public override QueryStep Next(TimeSpan elapsed)
     {
         var left = query.Timeout - elapsed;
-        if (_failure is not null) return new QueryStep.Answer(_failure);
+        if ((_failure ?? _results?.Failure) is { } failure) return new QueryStep.Answer(failure);
         if (_named.Count == 0) _page ??= _results?.TryFinish(isLate: elapsed >= query.Timeout / 2);
         if (_page is not null && !UnreadKeys.Any()) return new QueryStep.Answer(_page with { IsPartial = _isPartial });
         if (left <= TimeSpan.Zero) return new QueryStep.Answer(QueryFailures.TimedOut);
@@ -47,9 +50,9 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
         if (_page is not null) return ReadOf(UnreadKeys, left);
         if (_named.Count > 0) return ReadOf(TakeNamed(), left);
 
-        // If a node stays silent, there is time to begin again without it.
+        // If a node stays silent, there is time to begin again without it. A scan may need that time.
         _searching = _results.NextSources();
-        return new QueryStep.Search(_searching.ConvertAll(OrderFor), left / 2);
+        return new QueryStep.Search(_searching.ConvertAll(OrderFor), plan.IsScan ? left : left / 2);
     }
 
     public override void Scanned(IEnumerable<ScanResult> ofShards)
@@ -69,7 +72,11 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
             sources.AddRange(survey.Greatest.Select(group => new SearchSource(group.Key.Node, group.Value, skipped)));
         }
 
-        if (_failure is null) _results = plan.IsTotal ? new TotalResults(query, sources, ring!) : new PageResults(query, sources);
+        if (_failure is not null) return;
+
+        _partitionCount = sources.Sum(source => source.Partitions.Count);
+        if (!plan.IsTotal) _results = new PageResults(query, sources);
+        else _results = plan.IsScan ? new ScanTotals(plan, sources) : new TotalResults(query, sources, ring!);
     }
 
     public override void Read(IReadOnlyList<ReadReply> replies)
@@ -91,14 +98,17 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
             _cost = _cost.Plus(findings.Cost);
             _failure ??= QueryFailures.Of(findings, plan);
             source.Note(findings);
-            _results!.Add(findings.Rows);
+            _results!.Add(findings);
             foreach (var row in findings.Rows.Where(row => row.Bytes > row.Json.Length)) _large.TryAdd(row.Key, row.Position);
         }
+
+        if (plan.IsScan && results.Sum(findings => findings.Cost.Reads) > plan.Search.Budget) _failure = new QueryReply.OverBudget();
     }
 
     private QueryStep.Scan Survey(TimeSpan left)
     {
-        var nothing = new IndexSelection(query.Bucket, plan.Path.Shape.Name, new PositionRange([], [], IsDescending: false), Limit: 1);
+        var index = plan.Search.Index ?? IndexSelection.NoIndex;
+        var nothing = new IndexSelection(query.Bucket, index, new PositionRange([], [], IsDescending: false), Limit: 1);
         return new QueryStep.Scan(nothing, query.Quorum, query.NeedsMajority, left)
         {
             IsSurvey = true,
@@ -140,7 +150,8 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
     {
         if (plan.PositionOf(key.NameBytes, json) is not { } position) return;
 
-        if (plan.TotalOf(json) is { } total) _results!.AddRead(new FoundRow(position, key, query.ReturnsValues ? json : default), total);
+        var row = new FoundRow(position, key, query.ReturnsValues ? json : default);
+        if (plan.TotalOf(json) is { } total) _results!.AddRead(row, json, total);
         else _failure = QueryFailures.NotANumber(key, plan);
     }
 
@@ -151,10 +162,16 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
         var expected = query.Limit * share;
         var task = query.TaskAfter(source.Reached) with
         {
-            Limit = Math.Min(query.Limit, (int)(expected + (2 * Math.Sqrt(expected)) + 1)),
+            // A second round would scan again.
+            Limit = plan.IsScan ? query.Limit : Math.Min(query.Limit, (int)(expected + (2 * Math.Sqrt(expected)) + 1)),
             BytesMax = Math.Max(1, (int)(query.BytesMax * share)),
         };
         var address = new ReplicaAddress(query.Quorum.N, source.Partitions[0].Partition);
-        return new SearchOrder(source.Node, address, new SearchRequest(Call: 0, task, source.Partitions, source.Skipped));
+        var request = new SearchRequest(Call: 0, task, source.Partitions, source.Skipped);
+        return new SearchOrder(source.Node, address, request) { Scan = plan.IsScan ? new ScanTerms(BudgetOf(source)) : null };
     }
+
+    /// <summary>Lets a source give up long before it has used the whole budget, but not for an uneven spread of the keys.</summary>
+    private long BudgetOf(SearchSource source) =>
+        Math.Min(plan.Search.Budget, (2L * plan.Search.Budget * source.Partitions.Count / _partitionCount) + UnevenDocuments);
 }

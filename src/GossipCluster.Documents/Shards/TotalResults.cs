@@ -40,7 +40,8 @@ internal sealed class TotalResults : SearchResults
         return open[..Math.Min(open.Count, open[0].HasBegun ? 1 : ParallelSearchesMax)];
     }
 
-    public override void AddRead(FoundRow row, Total total) => _read.Add((new Place(PartitionOf(row.Key), row.Position), total));
+    public override void AddRead(FoundRow row, ReadOnlyMemory<byte> json, Total total) =>
+        _read.Add((new Place(PartitionOf(row.Key), row.Position), total));
 
     public override QueryReply.Page? TryFinish(bool isLate)
     {

@@ -98,6 +98,7 @@ public sealed class InMemoryNode : IDisposable
             ("PATCH", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().PatchAsync(http),
             ("DELETE", "/types/-/buckets/-/documents/-") => await Get<DocumentEndpoints>().DeleteAsync(http),
             ("GET" or "POST", "/types/-/buckets/-/query") => await Get<QueryEndpoints>().QueryAsync(http),
+            ("POST", "/types/-/buckets/-/deletions") => await Get<DeletionEndpoints>().DeleteAsync(http),
             ("POST", "/types/-/buckets/-/batch") => await Get<AtomicEndpoints>().RunAsync(http),
             ("POST", "/types/-/buckets/-/sync") => await Get<SyncEndpoints>().SyncAsync(http),
             ("GET", "/types/-/buckets/-/devices") => await Get<DeviceEndpoints>().ListAsync(http),

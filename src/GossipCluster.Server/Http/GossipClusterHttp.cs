@@ -105,7 +105,10 @@ internal static class GossipClusterHttp
         services.AddSingleton<AtomicEndpoints>();
         services.AddSingleton(new Core.Shards.Feeds.FeedToken(options.TokenKeys));
         services.AddSingleton<WatchEndpoints>();
+        services.AddSingleton<ScanLog>();
+        services.AddSingleton<BucketQueries>();
         services.AddSingleton<QueryEndpoints>();
+        services.AddSingleton<DeletionEndpoints>();
         services.AddSingleton<ClientLimits>();
         services.AddSingleton<AddressConnections>();
         services.AddSingleton<SyncEndpoints>();
@@ -143,6 +146,7 @@ internal static class GossipClusterHttp
         services.GetRequiredService<AtomicEndpoints>().Map(data);
         services.GetRequiredService<WatchEndpoints>().Map(data);
         services.GetRequiredService<QueryEndpoints>().Map(data);
+        services.GetRequiredService<DeletionEndpoints>().Map(data);
         services.GetRequiredService<SyncEndpoints>().Map(data);
         services.GetRequiredService<DeviceEndpoints>().Map(data);
         services.GetRequiredService<ReplicaEndpoints>().Map(data);

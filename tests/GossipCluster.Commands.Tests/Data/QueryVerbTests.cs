@@ -39,6 +39,14 @@ public sealed class QueryVerbTests
         Assert.Equal((ExitCode.Done, "k"), await RunAsync(("--where", """{"/n":1}""")));
     }
 
+    [Fact]
+    public async Task Each_group_has_a_line()
+    {
+        _pages.Enqueue("""{"count":3,"sum":4,"groups":[{"count":1,"sum":0},{"value":"ann","count":2,"sum":4}]}""");
+
+        Assert.Equal((ExitCode.Done, "(missing) = 0\n\"ann\" = 4"), await RunAsync(("--group", "/customer"), ("--sum", "/total")));
+    }
+
     private Task<(int Code, string Output)> RunAsync(params (string, string)[] options)
     {
         var cluster = new ScriptedCluster(new ScriptedNode(1));

@@ -45,6 +45,10 @@ public sealed class CheckTests
         ("node-hangs", snapshot => Away(snapshot, "n3", isHanging: true)),
         ("slow-key", snapshot =>
             Change(snapshot, "n1", node => node with { Top = new() { SlowRequests = [SlowKeyCheckTests.LargeWrite] } })),
+        ("costly-scan", snapshot => Change(snapshot, "n1", node => node with
+        {
+            Top = new() { Nodes = ["n1"], Scans = [new("documents", "desk", "where /state", "/state", Documents: 30, Budget: 100)] },
+        })),
         ("node-silent", snapshot => Change(snapshot, "n3", node => node with { Self = null, Peers = [], Replicas = null, Error = "Connection refused" })),
         ("link-down", snapshot => Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3", false)] })),
         ("token-refused", snapshot => Change(Away(snapshot, "n3", isHanging: false), "n3", node => node with { RefusesToken = true })),

@@ -15,9 +15,14 @@ internal sealed class SearchedReplica
     private readonly IndexList _indexes;
 
     public SearchedReplica(params string[] indexes)
+        : this(IndexRules.Default, indexes)
+    {
+    }
+
+    public SearchedReplica(IndexRules rules, string[] indexes)
     {
         _indexes = new IndexList([.. indexes]);
-        var all = Array.ConvertAll(indexes, name => new ReplicaIndex(new("t", 3, name), _replica.Table, IndexRules.Default));
+        var all = Array.ConvertAll(indexes, name => new ReplicaIndex(new("t", 3, name), _replica.Table, rules));
         ReplicaIndexes.Declare(_replica.Durable, all);
         foreach (var index in all) index.BuildStep(_replica.Durable.Keys);
     }
@@ -28,6 +33,12 @@ internal sealed class SearchedReplica
     {
         var context = new WriteContext(DateTimeOffset.UnixEpoch);
         Assert.Null(_replica.Stage(DataType.Document, Key.Of("t", "b", name), DocumentSteps.Put(json), context).Error);
+        _replica.Commit(_replica.Seal());
+    }
+
+    public void Delete(string name)
+    {
+        _replica.Stage(DataType.Document, Key.Of("t", "b", name), Operation.Delete.Instance, new WriteContext(DateTimeOffset.UnixEpoch));
         _replica.Commit(_replica.Seal());
     }
 

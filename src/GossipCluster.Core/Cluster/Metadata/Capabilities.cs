@@ -14,6 +14,9 @@ public enum Capability : byte
 
     /// <summary>Reads the limit of an increment, an edit with its own receipt, and a unique index with defaults.</summary>
     TypedEdits = 45,
+
+    /// <summary>Reads functions in conditions and indexes, and scans for a query that no index fits.</summary>
+    FreeQueries = 46,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -34,7 +37,7 @@ public readonly record struct Capabilities(ulong Bits)
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
         "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections", "consumer-groups",
-        "bitmaps", "key-events", "name-feeds", "first-primary", "typed-edits",
+        "bitmaps", "key-events", "name-feeds", "first-primary", "typed-edits", "free-queries",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -34,7 +34,8 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     private ulong _typeBits;
     private uint _loadedHash;
 
-    internal int Count { get; private set; }
+    /// <summary>The number of keys.</summary>
+    public int Count { get; private set; }
 
     /// <summary>The approximate memory that all keys take.</summary>
     internal long Bytes { get; private set; }

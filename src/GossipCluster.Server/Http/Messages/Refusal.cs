@@ -31,6 +31,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     /// <summary>The name of the index that the refusal is about.</summary>
     public string? Index { get; init; }
 
+    /// <summary>With <c>no-such-index</c>: the budget that a scan would exceed.</summary>
+    public int? Budget { get; init; }
+
     /// <summary>True if the write was not applied, although <see cref="Title"/> leaves that open.</summary>
     public bool IsUnapplied { get; init; }
 
@@ -188,6 +191,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         if (Missing is { } type) json.Name("datatype"u8).String(NameOf(type));
         if (Stock is not null) json.Name("stock"u8).String(Stock);
         if (Index is not null) json.Name("index"u8).String(Index);
+        if (Budget is { } budget) json.Name("budget"u8).Number(budget);
         if (IsUnapplied) json.Name("applied"u8).Raw("false"u8);
         return Encoding.UTF8.GetString(json.Raw("}"u8).Written.Span);
     }

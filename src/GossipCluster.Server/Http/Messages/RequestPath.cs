@@ -104,6 +104,7 @@ internal sealed class RequestPath
         (5, "buckets", "keys") => "/types/-/buckets/-/keys",
         (6, "buckets", "keys") => "/types/-/buckets/-/keys/-",
         (5, "buckets", "query") => Query,
+        (5, "buckets", "deletions") => "/types/-/buckets/-/deletions",
         (5, "buckets", "duplicates") => "/types/-/buckets/-/duplicates",
         (5, "buckets", "batch") => AtomicBatch,
         (5, "buckets", "snapshot") => "/types/-/buckets/-/snapshot",

@@ -9,6 +9,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Documents.Devices;
 using GossipCluster.Node.Http.Messages;
+using GossipCluster.Node.Http.Queries;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Telemetry;
 
@@ -16,7 +17,8 @@ namespace GossipCluster.Node.Http.Overview;
 
 /// <summary>This node's part of <c>/cluster/top</c>. Names that the caller may not read never leave this class.</summary>
 internal sealed class NodeTop(
-    ICluster cluster, RequestProfile profile, DiskPace disk, TimeProvider clock, StoreSizes? sizes = null, INodeCapacities? own = null)
+    ICluster cluster, RequestProfile profile, DiskPace disk, TimeProvider clock, ScanLog scans, StoreSizes? sizes = null,
+    INodeCapacities? own = null)
 {
     /// <summary>The lists are neither sorted nor cut: see <see cref="TopMerge"/>.</summary>
     public async Task<TopReport> ReadAsync(Caller caller, bool withSizes, CancellationToken cancel)
@@ -38,6 +40,7 @@ internal sealed class NodeTop(
             HotKeys = [.. HotKeys(caller, traffic, state.Ring)],
             BigKeys = [.. BigKeys(caller, shards, state.Ring)],
             Buckets = [.. Buckets(caller, shards)],
+            Scans = scans.Read().FindAll(scan => caller.MaySee(scan.Type, scan.Bucket)),
             NearLimits = withSizes ? [.. NearLimits(caller, self, shards)] : [],
             Requests = caller.May(Access.Observe) ? traffic.Requests : null,
             SizesAgeSeconds = Math.Round(measured?.Age.TotalSeconds ?? 0, 1),

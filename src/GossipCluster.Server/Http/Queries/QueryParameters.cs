@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using GossipCluster.Documents.Indexes;
@@ -17,12 +18,14 @@ internal sealed class QueryParameters
     public static readonly string[] Names =
     [
         "index", "prefix", .. Bounds, "descending", "limit", "after", "values",
-        "where", "scope", "order", "defaults", "count", "sum", "stats", .. OnlyInUrl,
+        "where", "scope", "order", "defaults", "count", "sum", "stats", "group", "skip", "budget", "etags", .. OnlyInUrl,
     ];
 
     // A query can have one parameter of each row.
     private static readonly string[][] Alternatives =
-        [["eq", "prefix", "from", "above"], ["eq", "prefix", "to", "below"], ["order", "descending"]];
+    [
+        ["eq", "prefix", "from", "above"], ["eq", "prefix", "to", "below"], ["order", "descending"], ["index", "group"], ["skip", "after"],
+    ];
 
     private readonly Dictionary<string, string> _texts = new(StringComparer.OrdinalIgnoreCase);
 
@@ -32,6 +35,13 @@ internal sealed class QueryParameters
 
     /// <summary>Null if it is absent, or neither true nor false.</summary>
     public bool? Flag(string name) => bool.TryParse(this[name], out var flag) ? flag : null;
+
+    /// <summary>Reads a parameter that is a whole number. If it is absent, the result is <paramref name="standard"/>.</summary>
+    public bool TryNumber(string name, int standard, out int number)
+    {
+        number = standard;
+        return this[name] is not { } text || int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+    }
 
     public Refusal? AddUrl(IQueryCollection url)
     {
@@ -46,11 +56,15 @@ internal sealed class QueryParameters
         return null;
     }
 
+    /// <summary>Leaves out a byte order mark.</summary>
+    public static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> body) =>
+        body.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body;
+
     public Refusal? AddBody(ReadOnlySpan<byte> body)
     {
         try
         {
-            var json = JsonElement.Parse(body.StartsWith(Encoding.UTF8.Preamble) ? body[Encoding.UTF8.Preamble.Length..] : body);
+            var json = JsonElement.Parse(WithoutMark(body));
             if (json.ValueKind != JsonValueKind.Object) return Refusal.BadParameter("The body of a query must be a JSON object.");
 
             var named = json.EnumerateObject().Where(member => member.Name.Equals("index", StringComparison.OrdinalIgnoreCase));
@@ -64,7 +78,7 @@ internal sealed class QueryParameters
     }
 
     /// <summary>The bound of a member keeps its quotes, so that "42" stays a string.</summary>
-    private Refusal? Add(JsonProperty member, string? index)
+    public Refusal? Add(JsonProperty member, string? index)
     {
         if (OnlyInUrl.Contains(member.Name, StringComparer.OrdinalIgnoreCase))
             return Refusal.BadParameter($"Send '{member.Name}' in the URL of the query.");
@@ -84,7 +98,7 @@ internal sealed class QueryParameters
         if (Array.Find(Names, known => known.Equals(name, StringComparison.OrdinalIgnoreCase)) is not { } spelled)
             return Refusal.BadParameter($"A query has no parameter '{name}'. It has {string.Join(", ", Names)}.");
         if (!_texts.TryAdd(name, text)) return Refusal.BadParameter($"A query can have '{name}' only once.");
-        if (spelled is "descending" or "values" or "count" or "stats" && Flag(name) is null)
+        if (spelled is "descending" or "values" or "count" or "stats" or "etags" && Flag(name) is null)
             return Refusal.BadParameter($"'{spelled}' must be true or false.");
 
         foreach (var names in Alternatives)

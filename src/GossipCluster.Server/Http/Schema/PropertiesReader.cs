@@ -141,6 +141,7 @@ internal sealed class PropertiesReader
         "hll_precision" => TakePrecision(value),
         "priority" => TakePriority(value),
         "retry_window" => TakeRetryWindow(value),
+        "scan_budget" => TakeScanBudget(value),
         "ttl" => TakeTimeToLive(value),
         "name" when _bucket is not null => Unless(value.ValueKind == JsonValueKind.String && value.ValueEquals(_bucket), "is the name of the bucket and cannot be changed"),
         _ when Fixed[name] is { } only => Unless(
@@ -246,6 +247,15 @@ internal sealed class PropertiesReader
         return Unless(
             seconds is >= BucketProperties.RetrySecondsMin and <= BucketProperties.RetrySecondsMax,
             $"must be an integer from {BucketProperties.RetrySecondsMin} to {BucketProperties.RetrySecondsMax}: the seconds in which a write may be repeated");
+    }
+
+    private string? TakeScanBudget(JsonElement value)
+    {
+        if (!TryInteger(value, out var documents)) return NotInteger;
+        if (_bucket is not null) return Unless(documents == _properties.ScanBudget, "belongs to the bucket type. Change it there");
+
+        _properties = _properties with { ScanBudget = documents };
+        return Unless(documents >= 0, "must be 0 or more: the documents that a query may read if no index fits it");
     }
 
     private string? TakeTimeToLive(JsonElement value)

@@ -73,6 +73,8 @@ public sealed class CoordinationWireTests
         new SurveyRequest(new(3, 17, new IndexSelection(Key, "/v", new PositionRange([], [], false), 1), [new(7, Clock)]), [99]),
         new SearchRequest(3, new SearchTask(Key, PlanOfPair(), [4, 2], 20, 1000, true), [new(7, Clock)], [Key]),
         new SearchReply(3, new Findings(SearchOutcome.Found, [new([97], Key, "{}"u8.ToArray())], [97], new Total(2, -125, 1), new(3, 1))),
+        new ScanRequest(new(3, new SearchTask(Key, PlanOfGroups(), null, 20, 1000, false), [new(7, Clock)], []), new ScanTerms(500, 9)),
+        new ScanReply(3, new Findings(SearchOutcome.Found, []) { Groups = [new([4, 2], new Total(2, -125, 1))] }),
         new CoordinationMessage.Extended(4, TimeSpan.FromSeconds(7)),
         new CoordinationMessage.ReadState(5, Key, 17),
         new HoldRequest(5, [Key]),
@@ -185,6 +187,9 @@ public sealed class CoordinationWireTests
         Assert.Equal("01290311" + "0C08636F756E7465727301626B" + "022F76010401050115" + "01070000", Convert.ToHexString(Bytes(request)));
         Assert.Equal("012A0302" + "0107010000" + "010B0403C0808080823132006109" + "00", Convert.ToHexString(Bytes(reply)));
     }
+
+    private static QueryPlan PlanOfGroups() =>
+        new QueryPlanner(new Search { Where = """{"count(/l)":1}""", Group = "/a", Budget = 500 }).Scan();
 
     private static QueryPlan PlanOfPair()
     {

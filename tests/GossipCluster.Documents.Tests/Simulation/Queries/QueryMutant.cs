@@ -36,6 +36,15 @@ public enum QueryMutant
 
     /// <summary>The proposer searches only its index, which lacks the earlier commands of the same decision.</summary>
     IgnoreDrafts,
+
+    /// <summary>Each page takes the best plan, and goes on from the position that another plan has reached.</summary>
+    PlanEachPage,
+
+    /// <summary>A scan reads the present values, although it has paused.</summary>
+    ForgetMoments,
+
+    /// <summary>A scan along an index ends in the middle of the entries that are equal in its own order.</summary>
+    EndInsideTies,
 }
 
 /// <summary>The rules of indexes, with one broken if the run asks for it.</summary>
@@ -44,6 +53,12 @@ internal sealed class SimIndexRules(QueryMutant mutant) : IndexRules
     public override bool TrustsOneCopy => mutant == QueryMutant.AskOneCopy;
 
     public override bool ComparesSums => mutant is not (QueryMutant.TrustLocalSums or QueryMutant.TrustGreatestClock);
+
+    public override bool KeepsPlans => mutant != QueryMutant.PlanEachPage;
+
+    public override bool KeepsMoments => mutant != QueryMutant.ForgetMoments;
+
+    public override bool ReadsAllTies => mutant != QueryMutant.EndInsideTies;
 
     public override bool SearchesDrafts => mutant != QueryMutant.IgnoreDrafts;
 

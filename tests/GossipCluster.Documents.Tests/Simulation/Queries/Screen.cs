@@ -26,6 +26,24 @@ public enum ScreenKind
     Element,
     Count,
     Sum,
+
+    /// <summary>Alternatives with an index each, in the order of an index that has another member too.</summary>
+    Either,
+
+    /// <summary>One member against another, which no index can look up.</summary>
+    Compared,
+
+    /// <summary>A word and a prefix, from a computed index that lacks the order.</summary>
+    Words,
+
+    /// <summary>The number of elements, from a computed index.</summary>
+    Counted,
+
+    /// <summary>The sum of one group.</summary>
+    Grouped,
+
+    /// <summary>A scan whose later pages could use an index with another order.</summary>
+    Overtaken,
 }
 
 /// <summary>A query of documents such as <c>{"a":1,"b":2,"l":[{"id":1,"v":3}]}</c>, with a plain model of its result.</summary>
@@ -33,7 +51,29 @@ internal sealed record Screen(ScreenKind Kind, int X, int Y, bool IsDescending)
 {
     public static readonly IndexList Indexes = new(["/a", "(/a,/b)", "/l/v"]);
 
-    public bool IsTotal => Kind is ScreenKind.Count or ScreenKind.Sum;
+    public static readonly IndexList IndexesOfScans = new(["/a", "(/b,/a)", "/l/v", "count(/l)", "words(/t,/u)"]);
+
+    public static readonly string[] Words = ["tea", "teapot", "rice"];
+
+    public bool IsTotal => Kind is ScreenKind.Count or ScreenKind.Sum or ScreenKind.Grouped;
+
+    public bool IsFree => Kind >= ScreenKind.Either;
+
+    /// <summary>The plans among which a later page chooses, beginning with the best.</summary>
+    public IEnumerable<QueryPlan> PlansOf(Query first)
+    {
+        if (!first.Plan!.IsScan) return [first.Plan];
+
+        var planner = new QueryPlanner(first.Plan.Search);
+        return [.. planner.PlansFor(IndexesOfScans), planner.Scan()];
+    }
+
+    public long TotalIn(QueryReply.Page page) => Kind switch
+    {
+        ScreenKind.Grouped => (long)(page.Groups!.SingleOrDefault(group => group.Value == $"{X}")?.Total.Units ?? 0),
+        ScreenKind.Sum => (long)page.Total!.Value.Units,
+        _ => page.Total!.Value.Count,
+    };
 
     public Query QueryOf(Key bucket, ReadQuorum quorum)
     {
@@ -46,8 +86,21 @@ internal sealed record Screen(ScreenKind Kind, int X, int Y, bool IsDescending)
             ScreenKind.Filter => search with { Where = $$"""{"/a":{{X}},"not":{"/b":{{Y}} } }""", Index = "/a" },
             ScreenKind.Element => search with { Where = $$"""{"/l":{"any":{"/v":{{X}},"/id":{"from":{{Y}} } } } }""" },
             ScreenKind.Count => search with { Where = $$"""{"/a":{{X}},"/b":{{Y}} }""", Counts = true },
-            _ => search with { Where = $$"""{"/a":{{X}} }""", Sum = "/b", Index = "/a" },
+            ScreenKind.Sum => search with { Where = $$"""{"/a":{{X}} }""", Sum = "/b", Index = "/a" },
+            ScreenKind.Either => search with { Where = $$"""{"or":[{"/a":{{X}} },{"/l":{"any":{"/v":{{Y}} } } }]}""", Order = "/b" },
+            ScreenKind.Compared => search with { Where = """{"/a":{"from":{"member":"/b"}}}""" },
+            ScreenKind.Words => search with { Where = $$"""{"words(/t,/u)":{"search":"{{Words[X]}} {{Words[Y]}}"} }""", Order = "/b" },
+            ScreenKind.Counted => search with { Where = $$"""{"count(/l)":{{X + 1}} }""" },
+            ScreenKind.Grouped => search with { Where = $$"""{"/l/v":{{Y}} }""", Group = "/a", Sum = "/b" },
+            _ => search with { Where = $$"""{"/a":{"from":{{X}} } }""" },
         };
+        if (IsFree)
+        {
+            var planner = new QueryPlanner(search with { Budget = 1_000 });
+            var plan = Kind == ScreenKind.Counted ? planner.PlansFor(IndexesOfScans)[0] : planner.Scan();
+            return new Query(bucket, Filter: null, quorum) { Plan = plan, IsDescending = IsDescending };
+        }
+
         return new Query(bucket, filter, quorum) { Plan = new QueryPlanner(search).PlansFor(Indexes)[0], IsDescending = IsDescending };
     }
 
@@ -55,20 +108,31 @@ internal sealed record Screen(ScreenKind Kind, int X, int Y, bool IsDescending)
     public byte[]? PositionOf(Key key, DataValue? value)
     {
         if (DocumentSteps.NodeOf(value) is not { } json || !Matches(json)) return null;
-        if (Kind is not (ScreenKind.Range or ScreenKind.Pair)) return key.NameBytes.ToArray();
+        if (Kind is ScreenKind.Compared or ScreenKind.Overtaken) return IndexPosition.Of(IndexValue.OfKeys, key.NameBytes);
+        if (Kind is not (ScreenKind.Range or ScreenKind.Pair or ScreenKind.Either or ScreenKind.Words)) return key.NameBytes.ToArray();
 
         var first = Kind == ScreenKind.Range ? (int)json["a"]! : SecondOf(json);
         return IndexPosition.Of(IndexValue.OfNumber(Encoding.ASCII.GetBytes($"{first}")), key.NameBytes);
     }
 
     /// <summary>The part of a matching document in the total.</summary>
-    public int AmountOf(DataValue value) => Kind == ScreenKind.Sum ? SecondOf(DocumentSteps.NodeOf(value)!) : 1;
+    public int AmountOf(DataValue value) => Kind is ScreenKind.Sum or ScreenKind.Grouped ? SecondOf(DocumentSteps.NodeOf(value)!) : 1;
 
     private static int SecondOf(JsonNode json) => (int?)json["b"] ?? 1;
 
+    private static IEnumerable<string> WordsOf(JsonNode json) => $"{json["t"]} {json["u"]}".ToLowerInvariant().Split(' ');
+
+    private bool HasLine(JsonNode json) => json["l"] is JsonArray lines && lines.Any(line => (int?)line!["v"] == Y);
+
     private bool Matches(JsonNode json) => (Kind, (int?)json["a"]) switch
     {
-        (ScreenKind.Range, var a) => a >= X,
+        (ScreenKind.Range or ScreenKind.Overtaken, var a) => a >= X,
+        (ScreenKind.Either, var a) => a == X || HasLine(json),
+        (ScreenKind.Compared, var a) => a >= SecondOf(json),
+        (ScreenKind.Words, _) => WordsOf(json).Contains(Words[X], StringComparer.Ordinal)
+            && WordsOf(json).Any(word => word.StartsWith(Words[Y], StringComparison.Ordinal)),
+        (ScreenKind.Counted, _) => (json["l"] as JsonArray)?.Count == X + 1,
+        (ScreenKind.Grouped, var a) => a == X && HasLine(json),
         (ScreenKind.Pair, var a) => a == X || a == Y,
         (ScreenKind.Filter, var a) => a == X && SecondOf(json) != Y,
         (ScreenKind.Element, _) => json["l"] is JsonArray lines && lines.Any(line => (int?)line!["v"] == X && (int?)line["id"] >= Y),

@@ -13,6 +13,7 @@ namespace GossipCluster.Simulation.Tests.Queries;
 internal sealed class ScreenCheck(Simulation world, SimNode at, Screen screen, Query query, IReadOnlyList<Key> keys)
 {
     public const string Wrong = "differs from a scan";
+    public const string WrongOrder = "has a wrong order";
 
     public static readonly Promise PagesEqualScans = new("pages equal a scan of a quorum", _ => true);
     public static readonly Promise TotalsEqualScans = new("counts and sums equal a scan of a quorum", _ => false);
@@ -31,7 +32,7 @@ internal sealed class ScreenCheck(Simulation world, SimNode at, Screen screen, Q
         Check.That(_end is null || !_end.AsSpan().SequenceEqual(query.After), $"the cursor of {screen} does not move on");
         Check.That(!(query.NeedsMajority && page.IsPartial), $"{screen} is strict, but its page is partial");
 
-        if (page.Total is { } total) CheckTotal(client, page, screen.Kind == ScreenKind.Sum ? (long)total.Units : total.Count);
+        if (page.Total is not null) CheckTotal(client, page, screen.TotalIn(page));
         else CheckPage(client, page);
     }
 
@@ -41,7 +42,7 @@ internal sealed class ScreenCheck(Simulation world, SimNode at, Screen screen, Q
     {
         var inOrder = page.Matches.Where(match => IsOnPage(match.Key, match.Value)).DistinctBy(match => match.Key)
             .OrderBy(match => screen.PositionOf(match.Key, match.Value)!, _order).Take(query.Limit);
-        Check.That(inOrder.SequenceEqual(page.Matches), $"{screen} has a wrong order, or a row that does not belong on the page");
+        Check.That(inOrder.SequenceEqual(page.Matches), $"{screen} {WrongOrder}, or a row that does not belong on the page");
 
         foreach (var key in keys)
         {

@@ -12,14 +12,23 @@ namespace GossipCluster.Simulation.Tests.Queries;
 /// <param name="mutant">The broken rule.</param>
 /// <param name="only">The only kind of queries; null for all.</param>
 /// <param name="trace">True to record the run.</param>
-internal sealed class ScreenRun(int seed, QueryMutant mutant = QueryMutant.None, ScreenKind? only = null, bool trace = false)
-    : QueryRun(seed, new SimIndexRules(mutant) { HasShortSearches = seed % 3 == 0 }, [.. Screen.Indexes.Names], trace)
+/// <param name="isFree">True for scans and computed indexes.</param>
+internal sealed class ScreenRun(
+    int seed, QueryMutant mutant = QueryMutant.None, ScreenKind? only = null, bool trace = false, bool isFree = false)
+    : QueryRun(
+        seed, new SimIndexRules(mutant) { HasShortSearches = seed % 3 == 0 }, [.. (isFree ? Screen.IndexesOfScans : Screen.Indexes).Names],
+        trace)
 {
+    private readonly ScreenKind[] _kinds = Array.FindAll(Enum.GetValues<ScreenKind>(), kind => kind >= ScreenKind.Either == isFree);
+
+    private string Text => $"'{Screen.Words[Small]} {Screen.Words[Small].ToUpperInvariant()}'";
+
     private int Small => Random.Next(3);
 
     protected override Operation NewDocument()
     {
         var json = $"{{'a':{Small},'b':{Small},'l':[{{'id':0,'v':{Small}}},{{'id':1,'v':{Small}}}]}}";
+        if (isFree) json = $"{{'t':{Text},{json[1..]}";
         return Random.Next(4) == 0 ? new EditDocument(Whole(json)) : Put(json);
     }
 
@@ -32,13 +41,14 @@ internal sealed class ScreenRun(int seed, QueryMutant mutant = QueryMutant.None,
         5 => Edit("/l", Append($"{{'id':2,'v':{Small}}}")),
         6 => Edit($"/l/~={{'id':{Small}}}", Remove),
         7 or 8 => Edit($"/l/~={{'id':{Small}}}/v", Random.Next(2) == 0 ? Set($"{Small}") : Increment(1)),
+        9 or 10 when isFree => Edit(Random.Next(2) == 0 ? "/t" : "/u", Set(Text)),
         < 13 => Edit("/a", Set($"{Small}")),
         _ => Edit("/b", Set($"{Small}")),
     };
 
     protected override void BeginQuery()
     {
-        var screen = new Screen(only ?? Random.GetItems(Enum.GetValues<ScreenKind>(), 1)[0], Small, Small, Random.Next(3) == 0);
+        var screen = new Screen(only ?? Random.GetItems(_kinds, 1)[0], Small, Small, Random.Next(3) == 0);
         var query = QueryOf(screen) with
         {
             Limit = Random.Next(1, 5),
@@ -57,7 +67,7 @@ internal sealed class ScreenRun(int seed, QueryMutant mutant = QueryMutant.None,
     protected override void CheckEnd()
     {
         foreach (var node in World.Nodes) Queries.CheckIndexes(node);
-        foreach (var kind in Enum.GetValues<ScreenKind>())
+        foreach (var kind in _kinds)
         {
             var screen = new Screen(kind, Small, Small, IsDescending: false);
             var client = BeginPage(AnyNode(), screen, QueryOf(screen) with { NeedsMajority = true, Timeout = TimeSpan.FromSeconds(30) })!;
@@ -82,7 +92,9 @@ internal sealed class ScreenRun(int seed, QueryMutant mutant = QueryMutant.None,
         {
             if (answered.Reply is not QueryReply.Page page) return;
             check.Run(answered, page);
-            if (page.Next is { } next) BeginPage(AnyNode(), screen, QueryCursor.Resume(query, next)!);
+            if (page.Next is not { } next) return;
+
+            BeginPage(AnyNode(), screen, QueryCursor.Resume(query, screen.PlansOf(query), next, World.IndexRules)!);
         }
     }
 

@@ -15,7 +15,7 @@ using static GossipCluster.Core.Data.Types.DocumentSteps;
 namespace GossipCluster.Simulation.Tests.Queries;
 
 /// <summary>Each transaction moves an amount between two accounts and records that in a new document.</summary>
-internal sealed class TransferClients(Random random, QueryMutant mutant = QueryMutant.None) : IDecidingClients
+internal sealed class TransferClients(Random random, QueryMutant mutant = QueryMutant.None, bool scans = false) : IDecidingClients
 {
     public static readonly Promise ShowOneMoment = new("a page or a total shows one present moment", _ => true);
 
@@ -101,7 +101,8 @@ internal sealed class TransferClients(Random random, QueryMutant mutant = QueryM
         if (AnyNode(world) is not { } node) return null;
 
         var acknowledged = _transfers.FindAll(transfer => transfer.IsAcknowledged);
-        var plan = new QueryPlanner(search).PlansFor(Indexes)[0];
+        var planner = new QueryPlanner(search with { Budget = int.MaxValue });
+        var plan = scans ? planner.Scan() : planner.PlansFor(Indexes)[0];
         var query = new Query(Bucket, Filter: null, new ReadQuorum(world.Plan.N, 1, 0)) { Plan = plan, Limit = Query.LimitMax };
         var client = new ClientQuery(world, node, query, Answered);
         client.Advance();
