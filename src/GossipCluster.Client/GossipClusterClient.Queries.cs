@@ -31,6 +31,20 @@ public sealed partial class GossipClusterClient
     }
 
     /// <inheritdoc/>
+    public async Task<JsonElement> DeleteManyJsonAsync(
+        string bucketType, string bucket, string deletion, QueryOptions? options = null, CancellationToken cancel = default)
+    {
+        ArgumentNullException.ThrowIfNull(deletion);
+        var path = $"{new DataKey(bucketType, bucket, Key: null).BucketPath}/deletions{options?.Query()}";
+
+        // After a repeat on another node, a late first attempt could delete what the caller writes next.
+        using var response = await SendAsync(HttpMethod.Post, path, deletion, context: null, repeatable: false, cancel);
+        await ThrowUnlessDoneAsync(response, cancel);
+        using var document = await ParseAsync(response, cancel);
+        return document.RootElement.Clone();
+    }
+
+    /// <inheritdoc/>
     public async Task<ValuePart<JsonElement>> ReadPartJsonAsync(
         DataKey key, PartRange range, ReadOptions? options = null, CancellationToken cancel = default)
     {

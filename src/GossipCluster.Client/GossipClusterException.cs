@@ -43,6 +43,7 @@ public sealed class GossipClusterException : Exception
         RetryAfter = retryAfter;
         IsSoldOut = problem.IsSoldOut;
         MissingIndex = problem.MissingIndex;
+        IsOverBudget = problem.IsOverBudget;
         IsUnapplied = problem.IsUnapplied;
     }
 
@@ -86,6 +87,9 @@ public sealed class GossipClusterException : Exception
     public bool IsDuplicate => Title == Problem.DuplicateValue && !MayHaveBeenApplied;
 
     internal bool IsRead { get; init; }
+
+    /// <inheritdoc cref="Problem.IsOverBudget"/>
+    internal bool IsOverBudget { get; }
 
     /// <summary>Whether another attempt was sent and got no answer from a node.</summary>
     internal bool HadUncertainAttempt { get; init; }

@@ -128,6 +128,18 @@ public interface IGossipCluster
         string bucketType, string bucket, string query, QueryOptions? options = null, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SearchJsonAsync)}.");
 
+    /// <summary>Sends one request that deletes many keys of a bucket. A decorator must pass it on.</summary>
+    /// <param name="bucketType">The bucket type.</param>
+    /// <param name="bucket">The bucket.</param>
+    /// <param name="deletion">The JSON object of the HTTP API, such as <c>{"all":true}</c>.</param>
+    /// <param name="options">Its quorums and its timeout.</param>
+    /// <param name="cancel">Ends the request.</param>
+    /// <returns>The answer of the HTTP API.</returns>
+    /// <exception cref="GossipClusterException">Some of the keys may remain.</exception>
+    Task<JsonElement> DeleteManyJsonAsync(
+        string bucketType, string bucket, string deletion, QueryOptions? options = null, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(DeleteManyJsonAsync)}.");
+
     /// <summary>Reads some elements of a list or sorted set, in the JSON form of the HTTP API. A decorator must pass it on.</summary>
     Task<ValuePart<JsonElement>> ReadPartJsonAsync(
         DataKey key, PartRange range, ReadOptions? options = null, CancellationToken cancel = default) =>

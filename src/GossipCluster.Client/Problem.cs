@@ -52,6 +52,9 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <inheritdoc cref="GossipClusterException.MissingIndex"/>
     public string? MissingIndex { get; private init; }
 
+    /// <summary>True if a scan was refused because of its budget.</summary>
+    public bool IsOverBudget { get; private init; }
+
     /// <summary>True if the node says that it has not applied the write, although the title leaves that open.</summary>
     public bool IsUnapplied { get; private init; }
 
@@ -74,6 +77,7 @@ internal sealed record Problem(string? Title, string Sentence)
             {
                 IsSoldOut = TextOf(json.RootElement, "stock") == "sold-out",
                 MissingIndex = TextOf(json.RootElement, "title") == NoSuchIndex ? TextOf(json.RootElement, "index") : null,
+                IsOverBudget = TextOf(json.RootElement, "title") == NoSuchIndex && json.RootElement.TryGetProperty("budget", out _),
                 IsUnapplied = json.RootElement.ValueKind == JsonValueKind.Object
                     && json.RootElement.TryGetProperty("applied", out var applied) && applied.ValueKind == JsonValueKind.False,
             };

@@ -76,9 +76,9 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
         Check.Equal(2, await ofAnn.Where(job => job.Hours >= 2).CountAsync());
         Check.Equal(7.5m, await ofAnn.SumAsync(job => job.Hours));
 
-        var withoutIndex = _plain.Query<Part>(bucket).Where(part => part.Stock > 0);
+        var withoutIndex = _plain.Query<Part>(bucket).Where(part => part.Stock > 0).With(new QueryOptions { Index = "/stock" });
         var refused = await Check.ThrowsAsync<GossipClusterException>(() => withoutIndex.CountAsync());
-        Check.True(refused.MissingIndex?.Contains("/stock", StringComparison.Ordinal) == true);
+        Check.Equal("no-such-index", refused.Title);
     }
 
     private async Task TransactionsAsync()

@@ -57,6 +57,7 @@ app.MapPut("/customers/{user}", (Sales sales, string user, string email) => sale
 app.MapPost("/orders/{user}", (Sales sales, string user) => sales.CheckOutAsync(user));
 app.MapGet("/orders/{user}", (Sales sales, string user) => sales.OrdersAsync(user));
 app.MapGet("/orders", (Sales sales, OrderState state, DateTimeOffset? since, string? after) => sales.ListAsync(state, since, after));
+app.MapGet("/staff", (Sales sales, [AsParameters] OrderScreen screen) => screen.ShowAsync(sales.Orders));
 app.MapPut("/shipped/{order:guid}", (Sales sales, Guid order) => sales.ShipAsync(order));
 
 app.MapPut("/sale/{on:bool}", Task (IGossipCluster store, bool on) => store.Flags.SetAsync("shop", "sale", on));

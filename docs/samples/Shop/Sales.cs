@@ -11,7 +11,9 @@ internal sealed class Sales(IGossipCluster store, Carts carts)
 
     private readonly DocumentType _documents = new DocumentType(store, BucketType).With(ShopJson.Default).WithWholeRecords();
 
-    private DocumentQuery<Order> NewestOrders => _documents.Query<Order>(Bucket).OrderByDescending(order => order.Placed);
+    public DocumentQuery<Order> Orders => _documents.Query<Order>(Bucket);
+
+    private DocumentQuery<Order> NewestOrders => Orders.OrderByDescending(order => order.Placed);
 
     public async Task DeclareAsync(CancellationToken cancel)
     {

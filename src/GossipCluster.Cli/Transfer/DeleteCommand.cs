@@ -1,10 +1,12 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using GossipCluster.Cli.Palettes;
 using GossipCluster.Cli.Writing;
 using GossipCluster.Commands.Data;
 
 namespace GossipCluster.Cli.Transfer;
 
-/// <summary>Lets <c>gossip delete</c> take a bucket or a prefix. That asks on this machine's terminal, so a node cannot run it.</summary>
+/// <summary>Lets <c>gossip delete</c> take many keys. That asks on this machine's terminal, so a node cannot run it.</summary>
 internal static class DeleteCommand
 {
     private const string KeyName = "KEY";
@@ -13,12 +15,15 @@ internal static class DeleteCommand
         new("--all", "Instead of KEY: all keys of the bucket or Redis database.", ArgumentKind.Flag);
 
     private static readonly CommandArgument Prefix = new("--prefix", "Instead of KEY: all keys that start with this text.");
+    private static readonly CommandArgument Where =
+        new("--where", """Instead of KEY: all documents that meet a condition, such as '{"/state":"closed"}'.""");
+
     private static readonly CommandArgument Yes =
-        new("--yes", "Do not ask for confirmation. Without a terminal, --all and --prefix need this option.", ArgumentKind.Flag);
+        new("--yes", "Do not ask for confirmation. Without a terminal, many keys need this option.", ArgumentKind.Flag);
 
     private static readonly CommandArgument DryRun =
-        new("--dry-run", "Count the keys that --all or --prefix selects, and delete nothing.", ArgumentKind.Flag);
-    private static readonly CommandArgument[] ForMany = [All, Prefix, Yes, DryRun];
+        new("--dry-run", "Count the keys that --all, --prefix or --where selects, and delete nothing.", ArgumentKind.Flag);
+    private static readonly CommandArgument[] ForMany = [All, Prefix, Where, Yes, DryRun];
 
     /// <summary>Extends the command <c>delete</c> if the palette has it.</summary>
     public static CommandPalette AddTo(CommandPalette palette) => palette.Commands.FirstOrDefault(one => one.Name == "delete") is { } delete
@@ -31,7 +36,7 @@ internal static class DeleteCommand
     public static CommandDefinition Extend(CommandDefinition one, Func<string, CancellationToken, Task<string?>> ask) => one with
     {
         Description =
-            $"{one.Description} With --all or --prefix, it counts the keys, asks you to confirm, and deletes them. "
+            $"{one.Description} With --all, --prefix or --where, it counts the keys, asks you to confirm, and deletes them. "
             + "If no key matches, it exits with 0.",
         Arguments = [.. one.Arguments.Select(given => given.Name == KeyName ? given with { IsRequired = false } : given), .. ForMany],
         Handler = (run, cancel) => IsForOneKey(run, one) ? one.Handler(run, cancel) : DeleteManyAsync(run, one, ask, cancel),
@@ -41,7 +46,8 @@ internal static class DeleteCommand
     private static bool IsForOneKey(CommandRun run, CommandDefinition one)
     {
         var key = one.Arguments.Single(argument => argument.Name == KeyName);
-        if (new[] { key, All, Prefix }.Count(run.Has) != 1) throw Usage($"Name exactly one of {KeyName}, {Prefix.Name} and {All.Name}.");
+        if (new[] { key, All, Prefix, Where }.Count(run.Has) != 1)
+            throw Usage($"Name exactly one of {KeyName}, {Prefix.Name}, {Where.Name} and {All.Name}.");
         if (run.Has(Prefix) && string.IsNullOrEmpty(run.TextOf(Prefix)))
             throw Usage($"{Prefix.Name} must not be empty. To delete all keys of the bucket, use {All.Name}.");
 
@@ -59,6 +65,8 @@ internal static class DeleteCommand
         var bucket = run.TextOf(one.Arguments[1])!;
         var prefix = run.TextOf(Prefix);
         var scope = prefix is null ? $"in {typeName}/{bucket}" : $"with the prefix '{prefix}' in {typeName}/{bucket}";
+        var where = run.Has(Where) ? ConditionOf(run.TextOf(Where)) : null;
+        if (where is not null) scope = $"that meet the condition in {typeName}/{bucket}";
         var deleted = new KeyProgress("deleted", run.Output.Progress);
         return Interruption.RunAsync(run.Output, State, RunAsync, cancel);
 
@@ -71,7 +79,8 @@ internal static class DeleteCommand
             var type = await StoredType.FindAsync(run.Node, typeName, bucket, stop)
                 ?? throw new CommandException($"There is no bucket type '{typeName}'. To list the bucket types: gossip types list");
             var delete = new DeleteRun(run.Node, type, bucket, prefix ?? string.Empty, deleted);
-            var count = await delete.CountAsync(stop);
+            var matches = where is null ? null : new DeleteMatches(run.Node, typeName, bucket, where, deleted);
+            var count = await (matches?.CountAsync(stop) ?? delete.CountAsync(stop));
             if (count == 0 && await RedisDatabases.FindAtomicTwinAsync(run.Node, typeName, bucket, stop) is { } twin)
                 run.Output.Progress(twin);
             if (count > 0 && !run.Has(DryRun))
@@ -80,13 +89,26 @@ internal static class DeleteCommand
                 var answer = run.Has(Yes) ? "yes" : await ask($"Type yes to delete {(count == 1 ? "it" : "them")}: ", stop);
                 Confirmation.RequireYes(answer, "Nothing was deleted.");
                 deleted.Total = count;
-                await delete.RunAsync(stop);
+                await (matches?.RunAsync(stop) ?? delete.RunAsync(stop));
                 count = deleted.Count;
             }
 
             if (run.IsJson) run.JsonLine(new { type = typeName, bucket, prefix, keys = count, dry_run = run.Has(DryRun) });
             else run.Output.Line($"{(run.Has(DryRun) ? "Would delete" : "Deleted")} {KeyProgress.KeysOf(count)} {scope}.");
             return ExitCode.Done;
+        }
+    }
+
+    private static JsonObject ConditionOf(string? text)
+    {
+        try
+        {
+            return JsonNode.Parse(text ?? string.Empty, documentOptions: new() { AllowDuplicateProperties = false }) as JsonObject
+                ?? throw Usage($"{Where.Name} must be a JSON object.");
+        }
+        catch (JsonException invalid)
+        {
+            throw Usage($"{Where.Name} must be a JSON object. {invalid.Message}");
         }
     }
 

@@ -32,6 +32,21 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
     public Task<QueryPage<T>> QueryKeysPageAsync(string bucket, IndexQuery? query = null, CancellationToken cancel = default) =>
         PagesOf(bucket, IndexQuery.KeyIndex, query, found => parse(found.Value)).FullPageAsync(cancel);
 
+    /// <summary>Deletes all keys of a bucket, and returns their number. A key that is written meanwhile can remain.</summary>
+    /// <remarks>The keys are not deleted at one moment. After a failure, call it again to delete the others.</remarks>
+    public async Task<long> DeleteBucketAsync(string bucket, CancellationToken cancel = default)
+    {
+        // Each request must end within the client's time for it.
+        const string somePart = """{"all":true,"limit":5000}""";
+        var count = 0L;
+        while (true)
+        {
+            var answer = await client.DeleteManyJsonAsync(name, bucket, somePart, options: null, cancel);
+            count += answer.GetProperty("deleted").GetInt64();
+            if (!answer.TryGetProperty("more", out _)) return count;
+        }
+    }
+
     /// <summary>Applies an operation of this data type.</summary>
     protected async Task<Written<T>> WriteAsync(string bucket, string? key, Operation operation, WriteOptions? options, CancellationToken cancel)
     {

@@ -27,8 +27,8 @@ public sealed partial class DocumentType
 
     /// <summary>Indexes a member in all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>
     public Task AddIndexAsync<T>(Expression<Func<T, object?>> member, CancellationToken cancel = default) =>
-        member?.Body is MethodCallExpression { Method.Name: "Select" or "SelectMany" or "ToLower" or "ToLowerInvariant" }
-            ? AddIndexAsync(DocumentIndex.On(member), cancel)
+        member?.Body is MethodCallExpression { Method.Name: "Select" or "SelectMany" } || IsComputed(member)
+            ? AddIndexAsync(DocumentIndex.On(member!), cancel)
             : _client.AddIndexesAsync(_name, [Indexed(member!).Pointer], cancel);
 
     /// <summary>Adds an index to all buckets of the type, as <see cref="IGossipCluster.AddIndexesAsync"/> does.</summary>
@@ -90,6 +90,12 @@ public sealed partial class DocumentType
         }
 
         await _client.AddIndexesAsync(_name, [name], cancel);
+    }
+
+    private bool IsComputed(LambdaExpression? member)
+    {
+        var found = member is null ? null : ClassSamples.OrNull(() => QueryMember.DocumentOf(member, _json).Find(member.Body));
+        return found is not null && (found.Subject.IgnoresCase || found.Subject.IsComputed || found.Contract != found.Place.Contract);
     }
 
     private DocumentMember Indexed(LambdaExpression member)

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Client;
 
@@ -12,7 +13,8 @@ public static class DocumentIndex
 {
     /// <summary>An index on up to eight members: first those that queries compare with <c>==</c>, then the order or range.</summary>
     /// <param name="members">
-    /// Such as <c>x => x.State</c>, <c>x => x.Email.ToLowerInvariant()</c>, or <c>x => x.Lines.Select(line => line.Sku)</c>.
+    /// Such as <c>x => x.State</c>, <c>x => x.Email.Trim().ToLowerInvariant()</c>, <c>x => x.Lines.Select(line => line.Sku)</c>,
+    /// or <c>x => SearchText.Of(x.Subject, x.Body)</c>.
     /// </param>
     public static DocumentIndex<T> On<T>(params Expression<Func<T, object?>>[] members)
     {
@@ -76,8 +78,9 @@ public sealed class DocumentIndex<T>
         if (!_isUnique || _parts.Count < 2) return null;
 
         var defaults = new JsonObject();
-        foreach (var member in _parts.Select(part => Find(QueryMember.DocumentOf(part.Member!, json), part.Member!.Body)))
+        foreach (var named in _parts.Select(part => Find(QueryMember.DocumentOf(part.Member!, json), part.Member!.Body)))
         {
+            var member = named.Wrapped ?? named;
             if (DefaultOf(member) is { } value) defaults[member.Place.Pointer] = JsonValue.Create(value);
         }
 
@@ -106,9 +109,12 @@ public sealed class DocumentIndex<T>
     private Subject SubjectOf(LambdaExpression selector, DocumentJson json)
     {
         var member = Find(QueryMember.DocumentOf(selector, json), selector.Body);
+        if (member is { Collection: not null, Place.Pointer: "" } && member.Function == ValueFunction.Count)
+            throw Untranslatable.Because(selector, "An index cannot count the elements of a list that is directly inside another list.");
         if (member.Indexed.Pointer.Length == 0) throw Untranslatable.Because(selector, "Name a member of the document.");
 
         // Any other index can at least find the documents in which an object is null.
+        if (_isUnique) member = member.Wrapped ?? member;
         if (_isUnique) new MemberTests(member.IsCollection ? member.Element() : member).RequireComparable();
         return member.Indexed;
     }

@@ -10,11 +10,13 @@ namespace GossipCluster.Client;
 /// <summary>A query for the documents of one class in one bucket. It is immutable, so one query can give both a page and a count.</summary>
 /// <remarks>
 /// The cluster or the offline copy runs all of it. So a method that returns results throws <see cref="NotSupportedException"/> if an
-/// expression cannot be translated, and <see cref="GossipClusterException"/> if no index of the cluster fits. Both messages have the cure.
+/// expression cannot be translated, and <see cref="GossipClusterException"/> if it would read too many documents without an
+/// index. Both messages have the cure.
 /// </remarks>
 public sealed class DocumentQuery<T>
 {
     private const int PageSizeMax = 1_000;
+    private const int SkipMax = 10_000;
 
     private readonly StartQuery _start;
     private readonly string _bucket;
@@ -29,11 +31,19 @@ public sealed class DocumentQuery<T>
         _options = options;
     }
 
+    /// <summary>Also true after <c>Skip(0)</c>, so that a wrong order of calls already fails for the first page.</summary>
+    private bool HasSkip { get; init; }
+
+    /// <summary>The query, for the methods that cover all of its matches.</summary>
+    private QueryExpressions Whole => HasSkip
+        ? throw new InvalidOperationException("Skip comes last, and only pages and lists take it. Use the query without Skip here.")
+        : _query;
+
     /// <summary>Adds a condition. As in LINQ, its variables are read when the query runs.</summary>
     public DocumentQuery<T> Where(Expression<Func<T, bool>> predicate)
     {
         ArgumentNullException.ThrowIfNull(predicate);
-        return With(_query with { Predicates = _query.Predicates.Add(predicate) });
+        return With(Whole with { Predicates = _query.Predicates.Add(predicate) });
     }
 
     /// <summary>Sorts by a member, in place of any earlier order. Null comes first, and strings compare without a culture.</summary>
@@ -54,11 +64,20 @@ public sealed class DocumentQuery<T>
     /// <summary>Like <see cref="OrderByKey"/>, with the greatest key first.</summary>
     public DocumentQuery<T> OrderByKeyDescending() => Sort(new SortExpression(Member: null, Descends: true));
 
+    /// <summary>Leaves out the first results, as for a page number. Call it after the conditions and the order.</summary>
+    /// <param name="count">0 to 10,000. For later results, follow the <see cref="QueryPage{T}.Next"/> of a page.</param>
+    public DocumentQuery<T> Skip(int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, SkipMax - _query.Skip);
+        return new DocumentQuery<T>(_start, _bucket, _query with { Skip = _query.Skip + count }, _options) { HasSkip = true };
+    }
+
     /// <summary>The same query with other options.</summary>
     public DocumentQuery<T> With(QueryOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return new DocumentQuery<T>(_start, _bucket, _query, options);
+        return new DocumentQuery<T>(_start, _bucket, _query, options) { HasSkip = HasSkip };
     }
 
     /// <summary>Returns a page that is full, or the last one.</summary>
@@ -72,7 +91,7 @@ public sealed class DocumentQuery<T>
         return Pages(new IndexQuery { PageSize = size, After = after }, showsPartial: true).FullPageAsync(cancel);
     }
 
-    /// <summary>Returns all results, and fetches one page after another.</summary>
+    /// <summary>Returns all results, each key once, and fetches one page after another.</summary>
     public IAsyncEnumerable<Found<T>> ToAsyncEnumerable(CancellationToken cancel = default) => Pages(IndexQuery.All).AllAsync(cancel);
 
     /// <summary>Returns all results at once.</summary>
@@ -99,25 +118,65 @@ public sealed class DocumentQuery<T>
     public Task<double> SumAsync(Expression<Func<T, double?>> member, CancellationToken cancel = default) =>
         TotalAsync<double>(member ?? throw new ArgumentNullException(nameof(member)), cancel);
 
+    /// <summary>Counts the results for each value of a member, for up to 1,000 values.</summary>
+    /// <returns>The values in ascending order, with their counts.</returns>
+    public Task<IReadOnlyList<KeyValuePair<TKey, long>>> CountByAsync<TKey>(
+        Expression<Func<T, TKey>> key, CancellationToken cancel = default) =>
+        GroupsAsync<TKey, long>(key, sum: null, cancel);
+
+    /// <summary>Adds up a member for each value of another one, as <see cref="CountByAsync"/> counts. Null counts as 0.</summary>
+    public Task<IReadOnlyList<KeyValuePair<TKey, long>>> SumByAsync<TKey>(
+        Expression<Func<T, TKey>> key, Expression<Func<T, long?>> member, CancellationToken cancel = default) =>
+        GroupsAsync<TKey, long>(key, member ?? throw new ArgumentNullException(nameof(member)), cancel);
+
+    /// <summary>Adds up a member for each value of another one, as <see cref="CountByAsync"/> counts. Null counts as 0.</summary>
+    public Task<IReadOnlyList<KeyValuePair<TKey, decimal>>> SumByAsync<TKey>(
+        Expression<Func<T, TKey>> key, Expression<Func<T, decimal?>> member, CancellationToken cancel = default) =>
+        GroupsAsync<TKey, decimal>(key, member ?? throw new ArgumentNullException(nameof(member)), cancel);
+
+    /// <summary>Adds up a member for each value of another one, as <see cref="CountByAsync"/> counts. Null counts as 0.</summary>
+    public Task<IReadOnlyList<KeyValuePair<TKey, double>>> SumByAsync<TKey>(
+        Expression<Func<T, TKey>> key, Expression<Func<T, double?>> member, CancellationToken cancel = default) =>
+        GroupsAsync<TKey, double>(key, member ?? throw new ArgumentNullException(nameof(member)), cancel);
+
+    /// <summary>Deletes the results, and returns their number. A document stays if a concurrent write makes it no longer match.</summary>
+    /// <remarks>The documents are not deleted at one moment. After a failure, call it again to delete the others.</remarks>
+    public Task<long> DeleteAsync(CancellationToken cancel = default) =>
+        _start(Whole, _options, showsPartial: false).DeleteAsync(found => Parse(found), cancel);
+
     private static SortExpression PartOf(LambdaExpression member, bool descends) =>
         new(member ?? throw new ArgumentNullException(nameof(member)), descends);
 
-    private DocumentQuery<T> Sort(SortExpression part) => With(_query with { Order = [part] });
+    private DocumentQuery<T> Sort(SortExpression part) => With(Whole with { Order = [part] });
 
     /// <summary>No two keys are equal, so nothing sorts after them.</summary>
     private DocumentQuery<T> Then(SortExpression part) =>
-        _query.Order is [{ Member: null }] ? this : With(_query with { Order = _query.Order.Add(part) });
+        Whole.Order is [{ Member: null }] ? this : With(_query with { Order = _query.Order.Add(part) });
 
     private DocumentQuery<T> With(QueryExpressions query) => new(_start, _bucket, query, _options);
 
     private Task<TNumber> TotalAsync<TNumber>(LambdaExpression? sum, CancellationToken cancel)
         where TNumber : INumber<TNumber> =>
-        _start(_query with { Sum = sum }, _options, showsPartial: false).TotalAsync<TNumber>(cancel);
+        _start(Whole with { Sum = sum }, _options, showsPartial: false).TotalAsync<TNumber>(cancel);
+
+    private Task<IReadOnlyList<KeyValuePair<TKey, TNumber>>> GroupsAsync<TKey, TNumber>(
+        LambdaExpression key, LambdaExpression? sum, CancellationToken cancel)
+        where TNumber : INumber<TNumber>
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var query = Whole with { Sum = sum, Order = [] };
+        return new QueryGroups<TKey, TNumber>(query, key).RunAsync(_start(query, _options, showsPartial: false), cancel);
+    }
 
     private QueryPages<T> Pages(IndexQuery first, bool showsPartial = false)
     {
         var run = _start(_query, _options, showsPartial);
-        return new QueryPages<T>(first, run.FetchAsync, Parse);
+        var skip = string.IsNullOrEmpty(first.After) ? _query.Skip : 0;
+        return new QueryPages<T>(first with { Skip = run.CanSkip ? skip : 0 }, run.FetchAsync, Parse)
+        {
+            Dropped = run.CanSkip ? 0 : skip,
+            RestOfScan = run.RestOfScanAsync,
+        };
     }
 
     private T Parse(Found<JsonElement> found)

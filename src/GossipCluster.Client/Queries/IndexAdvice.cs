@@ -16,14 +16,25 @@ internal static class IndexAdvice
                 + WholeIndexFor(search.Order, type, used);
         }
 
-        var line = PartsOf(index, used) switch
-        {
-            _ when index == IndexQuery.KeyIndex => "documents.AddKeyIndexAsync()",
-            { } parts => $"documents.AddIndexAsync({DeclarationOf(type, parts)})",
-            _ => $"store.AddIndexesAsync({Scalars.Of(bucketType).GetRawText()}, [{Scalars.Of(index).GetRawText()}])",
-        };
-        return $"No index fits {query}. Declare one: await {line};";
+        return $"No index fits {query}. Declare one: await {CallFor(index, bucketType, type, used)};";
     }
+
+    /// <summary>The advice if a scan would read too many documents.</summary>
+    public static string ForScan(string? index, string bucketType, Type type, IReadOnlyList<QueryMember> used)
+    {
+        var cure = index is null
+            ? "Or add a condition that an index can look up, such as ==."
+            : $"Or declare an index: await {CallFor(index, bucketType, type, used)};";
+        return $"No index fits this query of {type.Name} in the bucket type '{bucketType}', and a scan would read more documents than "
+            + $"its budget. Raise QueryOptions.Budget. {cure}";
+    }
+
+    private static string CallFor(string index, string bucketType, Type type, IReadOnlyList<QueryMember> all) => PartsOf(index, all) switch
+    {
+        _ when index == IndexQuery.KeyIndex => "documents.AddKeyIndexAsync()",
+        { } parts => $"documents.AddIndexAsync({DeclarationOf(type, parts)})",
+        _ => $"store.AddIndexesAsync({Scalars.Of(bucketType).GetRawText()}, [{Scalars.Of(index).GetRawText()}])",
+    };
 
     /// <summary>The condition of one nested member also has alternatives, but those test its parents.</summary>
     private static bool HasAlternatives(Clause condition, IReadOnlyList<QueryMember> used)
@@ -54,7 +65,9 @@ internal static class IndexAdvice
     {
         if (used.FirstOrDefault(member => member.Indexed == new Subject(index)) is { } only) return [new Part(only, Descends: false)];
 
-        var candidates = used.SelectMany(member => (Part[])[new(member, Descends: false), new(member, Descends: true)]).ToList();
+        // No lambda names the rank of an enum. An id that is stored as an object is indexed by its member.
+        var named = used.Where(member => member.Function is null ? member.Wrapped is null : !member.Type.IsEnum);
+        var candidates = named.SelectMany(member => (Part[])[new(member, Descends: false), new(member, Descends: true)]).ToList();
         var rest = (index.StartsWith('(') ? index[1..^1] : index) + ",";
         List<Part> parts = [];
         while (candidates.Find(part => rest.StartsWith($"{part.Text},", StringComparison.Ordinal)) is { } next)
@@ -78,8 +91,7 @@ internal static class IndexAdvice
         bool Ascends(Part part) => part.Descends == parts[0].Descends;
     }
 
-    private static string LambdaOf(QueryMember member) =>
-        LambdaOf(member, member.Subject.IgnoresCase ? $"{member.Receiver}.ToLowerInvariant()" : member.Source);
+    private static string LambdaOf(QueryMember member) => LambdaOf(member, member.ValueSource);
 
     private static string LambdaOf(QueryMember member, string body)
     {

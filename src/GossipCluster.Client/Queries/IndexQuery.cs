@@ -60,6 +60,9 @@ public sealed record IndexQuery
     /// <inheritdoc cref="ReadOptions.Timeout"/>
     public TimeSpan? Timeout { get; init; }
 
+    /// <summary>How many results a node leaves out before the page. Only a <see cref="DocumentQuery{T}"/> sends it.</summary>
+    internal int Skip { get; init; }
+
     internal bool SelectsAll => !_hasEqualTo && (Prefix ?? From ?? Above ?? To ?? Below) is null;
 
     internal IndexQuery WithValues(Func<object?, JsonNode?> write)

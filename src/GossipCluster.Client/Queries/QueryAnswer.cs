@@ -13,10 +13,13 @@ internal readonly record struct QueryAnswer(JsonElement Json)
         ? new(stats.GetProperty("index").GetString()!, stats.GetProperty("entries").GetInt64(), stats.GetProperty("documents").GetInt64())
         : null;
 
+    public IEnumerable<JsonElement> Results => Json.GetProperty("results").EnumerateArray();
+
+    public static string KeyOf(JsonElement result) => result.GetProperty("key").GetString()!;
+
     public QueryPage<JsonElement> ToPage()
     {
-        var results = Json.GetProperty("results").EnumerateArray()
-            .Select(result => new Found<JsonElement>(result.GetProperty("key").GetString()!, result.GetProperty("value")));
-        return new QueryPage<JsonElement>([.. results], Next) { IsPartial = IsPartial };
+        var results = Results.Select(result => new Found<JsonElement>(KeyOf(result), result.GetProperty("value")));
+        return new QueryPage<JsonElement>([.. results], Next) { IsPartial = IsPartial, IsScanned = Json.TryGetProperty("scan", out _) };
     }
 }

@@ -12,4 +12,7 @@ public sealed record QueryPage<T>(IReadOnlyList<Found<T>> Results, string? Next)
 {
     /// <summary>True if results may be missing because too few primaries have answered. <see cref="IndexQuery.PR"/> refuses that.</summary>
     public bool IsPartial { get; init; }
+
+    /// <summary>True if the next page would cost another scan.</summary>
+    internal bool IsScanned { get; init; }
 }

@@ -7,16 +7,25 @@ namespace GossipCluster.Client;
 internal sealed class QueryPages<T>(
     IndexQuery query, Func<IndexQuery, CancellationToken, Task<QueryPage<JsonElement>>> fetch, Func<Found<JsonElement>, T> parse)
 {
+    private const int PageSizeMax = 1_000;
+
+    /// <summary>How many results to fetch and drop, before those that the caller gets.</summary>
+    public int Dropped { get; init; }
+
+    /// <summary>Returns all pages after the cursor of a scan, with less work than <c>fetch</c>.</summary>
+    public Func<string, CancellationToken, IAsyncEnumerable<QueryPage<JsonElement>>>? RestOfScan { get; init; }
+
+    /// <summary>Remembers the keys, because a write can move a document to a later page.</summary>
     public async IAsyncEnumerable<Found<T>> AllAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        var next = query.After;
-        do
+        var seen = new HashSet<string>(StringComparer.Ordinal);
+        await foreach (var page in PagesAsync(cancel))
         {
-            var page = await fetch(query with { After = next }, cancel);
-            foreach (var found in page.Results) yield return Parse(found);
-            next = page.Next;
+            foreach (var found in page.Results)
+            {
+                if (seen.Add(found.Key) && seen.Count > Dropped) yield return Parse(found);
+            }
         }
-        while (next is not null);
     }
 
     /// <summary>Returns a page that is full, or the last one.</summary>
@@ -24,16 +33,38 @@ internal sealed class QueryPages<T>(
     {
         var results = new List<Found<T>>();
         var isPartial = false;
-        var next = query.After;
+        var part = query;
+        var toDrop = Dropped;
         do
         {
-            var page = await fetch(query with { After = next, PageSize = query.PageSize - results.Count }, cancel);
-            results.AddRange(page.Results.Select(Parse));
+            var wanted = query.PageSize - results.Count;
+            var page = await fetch(part with { PageSize = toDrop > 0 ? Math.Min(PageSizeMax, toDrop + wanted) : wanted }, cancel);
+            results.AddRange(page.Results.Skip(toDrop).Select(Parse));
+            toDrop = Math.Max(0, toDrop - page.Results.Count);
             isPartial |= page.IsPartial;
-            next = page.Next;
+            part = part with { After = page.Next, Skip = 0 };
         }
-        while (next is not null && results.Count < query.PageSize);
-        return new QueryPage<T>(results, next) { IsPartial = isPartial };
+        while (part.After is not null && results.Count < query.PageSize);
+
+        return new QueryPage<T>(results, part.After) { IsPartial = isPartial };
+    }
+
+    private async IAsyncEnumerable<QueryPage<JsonElement>> PagesAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        var page = await fetch(query, cancel);
+        yield return page;
+
+        while (page.Next is { } next)
+        {
+            if (page.IsScanned && RestOfScan is not null)
+            {
+                await foreach (var later in RestOfScan(next, cancel)) yield return later;
+                yield break;
+            }
+
+            page = await fetch(query with { After = next, Skip = 0 }, cancel);
+            yield return page;
+        }
     }
 
     private Found<T> Parse(Found<JsonElement> found) => new(found.Key, parse(found));

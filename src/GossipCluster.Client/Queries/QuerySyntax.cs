@@ -2,7 +2,6 @@ using System.Diagnostics;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Client.Queries;
 
@@ -34,15 +33,14 @@ internal static class QuerySyntax
 
     public static string TextOf(SortPart part)
     {
-        var (pointer, ignoresCase) = part.Subject;
-        var spelled = pointer.Length == 0 ? "\"\"" : PartReader.Spell(pointer);
-        var operand = ignoresCase ? $"lower({spelled})" : spelled;
+        var operand = part.Subject is { Pointer: "", IgnoresCase: false, IsComputed: false } ? "\"\"" : part.Subject.ToOperand().ToString();
         return part.Descends ? $"desc({operand})" : operand;
     }
 
     private static string TextOf(IEnumerable<SortPart> parts) => string.Join(',', parts.Select(TextOf));
 
-    private static string NameOf(Subject subject) => subject.IgnoresCase ? TextOf(new SortPart(subject, Descends: false)) : subject.Pointer;
+    private static string NameOf(Subject subject) =>
+        subject.IgnoresCase || subject.IsComputed ? TextOf(new SortPart(subject, Descends: false)) : subject.Pointer;
 
     private static JsonObject JsonOf(Clause condition) => condition switch
     {
@@ -67,8 +65,9 @@ internal static class QuerySyntax
     {
         Clause.In { Values: [var only] } => NodeOf(only),
         Clause.In list => Pair("in", new JsonArray([.. list.Values.Select(NodeOf)])),
-        Clause.Bound { Side.IsAbove: true } low => Pair(low.Side.IncludesBound ? "from" : "above", NodeOf(low.Value)),
-        Clause.Bound high => Pair(high.Side.IncludesBound ? "to" : "below", NodeOf(high.Value)),
+        Clause.Bound bound => Pair(bound.Side.Name, NodeOf(bound.Value)),
+        Clause.HasText inner => Pair(inner.IsAtEnd ? "suffix" : "contains", inner.Text),
+        Clause.Comparison both => Pair(both.Side?.Name ?? "eq", Pair("member", NameOf(both.Other))),
         Clause.Prefix prefix => Pair("prefix", prefix.Text),
         Clause.Missing => Pair("missing", true),
         Clause.SomeElement some => Pair("any", JsonOf(some.Inner)),

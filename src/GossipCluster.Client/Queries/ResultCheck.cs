@@ -27,6 +27,9 @@ internal sealed class ResultCheck
     /// <summary>The members that the query tests or sorts by.</summary>
     public List<QueryMember> Used { get; } = [];
 
+    /// <summary>True if a class may read any stored match differently.</summary>
+    public bool DoubtsAll => _checksAll && !Search.Where.IsTrue && !Used.Exists(IsOnlyStored);
+
     public QueryPage<JsonElement> Filter(QueryPage<JsonElement> page) =>
         Search.Where.IsTrue || Used.Exists(IsOnlyStored) ? page : page with { Results = [.. page.Results.Where(Holds)] };
 

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using GossipCluster.Client;
 using GossipCluster.Client.Queries;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Extensions.Devices;
 
@@ -54,9 +55,13 @@ internal sealed record SelectionPart(Search Search, Type? Class, IReadOnlyList<Q
     /// <summary>A node would also match an element of an array there, which the class does not allow.</summary>
     private IEnumerable<string> ScalarPointers()
     {
-        var collections = Used.Where(member => member is { Collection: null, IsCollection: true }).Select(member => member.Subject.Pointer);
+        var collections = from member in Used
+                          where member.Collection is null && (member.IsCollection || member.Function == ValueFunction.Count)
+                          select member.Subject.Pointer;
         var compared = Search.Where.Tests().Concat(Search.Scope.Tests()).Where(test => test is not Clause.Missing);
-        return compared.Select(test => test.Subject.Pointer).Except([Subject.Key.Pointer, .. collections], StringComparer.Ordinal);
+        var pointers = compared.SelectMany(test =>
+            test is Clause.Comparison both ? [both.Subject.Pointer, both.Other.Pointer] : test.Subject.Pointers);
+        return pointers.Except([Subject.Key.Pointer, .. collections], StringComparer.Ordinal);
     }
 
     /// <summary>The condition of one nested member also has alternatives, but those test its parents.</summary>

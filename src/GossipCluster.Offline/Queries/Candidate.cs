@@ -25,5 +25,8 @@ internal sealed class Candidate(string key, Func<string, byte[]> read, IBucketIn
         return areWhole ? indexed : operand.ValuesIn(name: [], Text);
     }
 
+    /// <summary>Like <see cref="ValuesOf"/>, but never from an index, in which times have lost their spelling.</summary>
+    public List<byte[]> ReadValuesOf(Operand operand) => operand.ValuesIn(name: [], Text);
+
     public List<ReadOnlyMemory<byte>> TextsOf(IndexedMember member) => member.TextsIn(Text);
 }

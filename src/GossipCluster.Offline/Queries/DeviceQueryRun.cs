@@ -14,7 +14,12 @@ namespace GossipCluster.Offline.Queries;
 internal sealed class DeviceQueryRun(
     GuardedCopy copy, IBucketIndexes indexes, QueryExpressions query, QueryOptions options, bool showsPartial) : IQueryRun
 {
+    private const int DeletedAtOnce = 1_000;
+
     private readonly ResultCheck _check = new(query);
+
+    /// <summary>Deletes those documents that still have the given JSON, and returns their number.</summary>
+    public required Func<IReadOnlyList<Found<JsonElement>>, CancellationToken, Task<int>> Delete { get; init; }
 
     private Search Search => _check.Search;
 
@@ -35,11 +40,52 @@ internal sealed class DeviceQueryRun(
         {
             if (Search.Sum is not { } pointer) return TNumber.CreateChecked(search.AllMatches().Count());
 
-            var sum = SumOf(search.AllMatches(), pointer);
-            var text = FormattableString.Invariant($"{sum.Units}E-{sum.Places}");
-            return TNumber.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
+            return TNumber.Parse(TextOf(SumOf(search.AllMatches(), pointer)), NumberStyles.Float, CultureInfo.InvariantCulture);
         }
     }
+
+    public async Task<List<StoredGroup>> GroupsAsync(Subject subject, Clause among, CancellationToken cancel)
+    {
+        var operand = subject.ToOperand() with { KeepsSpelling = true };
+        var (groups, _) = await RunAsync(GroupsOf, cancel).ConfigureAwait(false);
+        return groups;
+
+        List<StoredGroup> GroupsOf(BucketSearch search)
+        {
+            var totals = new SortedDictionary<byte[], ExactNumber>(IndexValue.Ascending);
+            var condition = among.ToCondition();
+            foreach (var match in search.AllMatches().Where(condition.Holds))
+            {
+                var value = match.ReadValuesOf(operand) is [[>= IndexValue.Null, ..] scalar] ? scalar : IndexValue.Missing;
+                var part = Search.Sum is { } pointer ? SumOf([match], pointer) : ExactNumber.SumOf("1"u8.ToArray())!.Value;
+                totals[value] = totals.GetValueOrDefault(value) + part;
+            }
+
+            return [.. totals.Select(total => new StoredGroup(JsonOf(total.Key), TextOf(total.Value)))];
+        }
+
+        static JsonElement JsonOf(byte[] value) => value[0] < IndexValue.Null ? default : JsonElement.Parse(IndexValue.ToJson(value));
+    }
+
+    public async Task<long> DeleteAsync(Action<Found<JsonElement>> check, CancellationToken cancel)
+    {
+        var count = 0L;
+        var part = new IndexQuery { PageSize = DeletedAtOnce };
+        while (true)
+        {
+            var page = await FetchAsync(part, cancel).ConfigureAwait(false);
+            foreach (var found in page.Results) check(found);
+
+            var deleted = await Delete(page.Results, cancel).ConfigureAwait(false);
+            count += deleted;
+            if (deleted < page.Results.Count) continue;
+            if (page.Next is null) return count;
+
+            part = part with { After = page.Next };
+        }
+    }
+
+    private static string TextOf(ExactNumber number) => FormattableString.Invariant($"{number.Units}E-{number.Places}");
 
     private ExactNumber SumOf(IEnumerable<Candidate> matches, string pointer)
     {

@@ -31,7 +31,7 @@ internal sealed class ResultOrder : IComparer<byte[][]>
         _olderName = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(order));
 
         byte[] DefaultOf(Subject subject, Operand operand) =>
-            operand.ValueOf(Scalars.TextOf(search.Defaults.GetValueOrDefault(subject.Pointer)));
+            operand.ResultOf(Scalars.TextOf(search.Defaults.GetValueOrDefault(subject.Pointer)).ToArray());
     }
 
     public SortPart First => _parts[0];

@@ -34,7 +34,7 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
     public void Prepare(IReadOnlyList<Subject> subjects, Func<string, bool> isIntact)
     {
         _usedSinceOpen.UnionWith(subjects.Where(Ids.ContainsKey));
-        var added = subjects.Where(subject => !Has(subject)).Distinct().Take(CountMax - _usedSinceOpen.Count).ToList();
+        var added = subjects.Where(IsMissing).Distinct().Take(CountMax - _usedSinceOpen.Count).ToList();
         if (added.Count == 0) return;
 
         try
@@ -102,6 +102,9 @@ internal sealed class BucketIndexes(CopyFile file, string bucket) : IBucketIndex
         foreach (var id in Ids.Values) Delete(id);
         _ids = null;
     }
+
+    /// <summary>A computed value gets no index. The query reads the documents for it.</summary>
+    private bool IsMissing(Subject subject) => !Has(subject) && !subject.IsComputed;
 
     /// <summary>The first three values of a statement, for each range. A key is stored whole, and without the byte of its kind.</summary>
     private IEnumerable<object?[]> RangesOf(Subject subject, ValueSet values) => subject == Subject.Key

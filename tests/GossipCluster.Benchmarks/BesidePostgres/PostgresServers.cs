@@ -24,6 +24,8 @@ internal sealed class PostgresServers : IContender, IAsyncDisposable
 
     private string Primary => Invariant($"postgresql://postgres@127.0.0.1:{_ports.First}/postgres");
 
+    public string ConnectionString => Invariant($"Host=127.0.0.1;Port={_ports.First};Username=postgres;Database=postgres");
+
     public async Task StartAsync()
     {
         if (Platform.IsLinuxRoot) await Tool.RunAsync(["chown", "postgres", _folder.FullName]);

@@ -40,7 +40,20 @@ public sealed class DeleteCommandTests(FileTransferTests.OneNode shared) : IClas
         Assert.Equal(["a1"], await KeysAsync($"{_bucket}2"));
     }
 
+    [Fact]
+    public async Task It_counts_and_deletes_the_documents_that_meet_a_condition()
+    {
+        foreach (var name in Names) await Node.Client.Documents.PutAsync(_bucket, name, new { name }, cancel: Cancel);
+        string[] command = ["delete", "documents", _bucket, "--where", """{"length(/name)":2}"""];
+        var scope = $"2 keys that meet the condition in documents/{_bucket}.\n";
+
+        Assert.Equal($"Would delete {scope}", (await GossipCli.RunAsync(Node, [.. command, "--dry-run"], Cancel)).Output);
+        Assert.Equal($"Deleted {scope}", (await GossipCli.RunAsync(Node, [.. command, "--yes"], Cancel)).Output);
+        Assert.Equal(["b"], await Node.Client.KeysAsync("documents", _bucket, Cancel).ToListAsync(Cancel));
+    }
+
     [Theory]
+    [InlineData("--where must be a JSON object", "--where", "", "--yes")]
     [InlineData("exactly one of")]
     [InlineData("exactly one of", "--yes")]
     [InlineData("KEY must not be empty", "", "--yes")]

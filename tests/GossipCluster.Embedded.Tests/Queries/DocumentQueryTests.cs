@@ -15,7 +15,8 @@ public sealed class DocumentQueryTests : IDisposable
 
     private DocumentType Documents => _node.Client.Documents.With(TicketJson.Default);
 
-    private DocumentQuery<Ticket> Tickets => Documents.Query<Ticket>("b");
+    /// <summary>It never scans, so it shows which indexes fit.</summary>
+    private DocumentQuery<Ticket> Tickets => Documents.Query<Ticket>("b").With(new() { Budget = 0 });
 
     [Fact]
     public async Task The_error_shows_the_line_that_declares_a_fitting_index()
@@ -37,6 +38,11 @@ public sealed class DocumentQueryTests : IDisposable
         await NeedsAsync(Tickets.Where(t => t.Tags!.Contains("bob")), DocumentIndex.On<Ticket>(t => t.Tags));
         await NeedsAsync(Tickets.Where(t => t.Main!.Quantity > 2), DocumentIndex.On<Ticket>(t => t.Main!.Quantity));
         await NeedsAsync(Tickets.Where(t => t.Counts["ann"] == 1), DocumentIndex.On<Ticket>(t => t.Counts["ann"]));
+        await NeedsAsync(Tickets.Where(t => t.Parts.Count == 1), DocumentIndex.On<Ticket>(t => t.Parts.Count));
+        await NeedsAsync(Tickets.Where(t => t.Team == new TeamId(1)), DocumentIndex.On<Ticket>(t => t.Team.Value));
+        await NeedsAsync(
+            Tickets.Where(t => string.Equals(t.Assignee!.Trim(), "ANN", StringComparison.OrdinalIgnoreCase)),
+            DocumentIndex.On<Ticket>(t => t.Assignee!.Trim().ToLowerInvariant()));
     }
 
     [Fact]
@@ -214,7 +220,8 @@ public sealed class DocumentQueryTests : IDisposable
         Assert.Contains($"(/assignee,/created), by adding its condition as 'scope': {Scope}", refused.Message, StringComparison.Ordinal);
         Assert.Equal(1, found.GetProperty("results").GetArrayLength());
 
-        Task<JsonElement> SearchAsync(string body) => _node.Client.SearchJsonAsync("documents", "b", body, new QueryOptions(), Cancel);
+        Task<JsonElement> SearchAsync(string body) =>
+            _node.Client.SearchJsonAsync("documents", "b", $"{body[..^1]},\"budget\":0}}", new QueryOptions(), Cancel);
     }
 
     [Fact]

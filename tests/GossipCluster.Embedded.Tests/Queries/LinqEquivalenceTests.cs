@@ -16,7 +16,8 @@ public sealed class LinqEquivalenceTests(Application application) : IClassFixtur
     [
         t => t.Assignee, t => t.Title, t => t.Title.ToLowerInvariant(), t => t.State, t => t.Former, t => t.Priority, t => t.Rank,
         t => t.IsUrgent, t => t.IsPaid, t => t.Price, t => t.Score, t => t.Grade, t => t.Owner, t => t.Created, t => t.Due,
-        t => t.Shipped, t => t.Opens, t => t.Seen,
+        t => t.Shipped, t => t.Opens, t => t.Seen, t => t.Named, t => t.Body.Trim(), t => t.Parts.Count, t => t.Created.Date,
+        t => t.Room.Value,
     ];
 
     private static readonly Comparer<object?> Ordinal = Comparer<object?>.Create((one, other) =>
@@ -46,6 +47,7 @@ public sealed class LinqEquivalenceTests(Application application) : IClassFixtur
             try
             {
                 await CheckAsync(query.With(new() { Index = IndexQuery.KeyIndex }), expected);
+                if (round % 2 == 1) await new ListScreen(_random, query, expected).CheckAsync();
                 if (round % 4 == 0) await CheckIndexAsync(query, condition, expected);
             }
             catch (Exception failed)
@@ -99,7 +101,7 @@ public sealed class LinqEquivalenceTests(Application application) : IClassFixtur
         return found.ConvertAll(one => one.Value);
     }
 
-    /// <summary>Adds an order of up to two members, and declares the index that the node asks for.</summary>
+    /// <summary>Adds an order of up to two members. It scans, and then declares the index that the node asks for.</summary>
     private async Task CheckIndexAsync(DocumentQuery<Ticket> query, Expression<Func<Ticket, bool>> condition, List<Found<Ticket>> expected)
     {
         var members = new[] { _random.Pick(Orders), _random.Pick(Orders) }[.._random.Pick(0, 1, 2)];
@@ -112,6 +114,9 @@ public sealed class LinqEquivalenceTests(Application application) : IClassFixtur
             unfiltered = descends ? unfiltered.ThenByDescending(member) : unfiltered.ThenBy(member);
             sorted = sorted.CreateOrderedEnumerable(member.Compile(), Ordinal, descends);
         }
+
+        var scanned = await CheckAsync(query, expected);
+        Assert.All(members.Select(member => member.Compile()), value => Assert.Equal(sorted.Select(value), scanned.Select(value)));
 
         if (await RefusalOfAsync(query) is { } refusal)
         {
@@ -140,7 +145,7 @@ public sealed class LinqEquivalenceTests(Application application) : IClassFixtur
     {
         try
         {
-            await query.FirstOrDefaultAsync(Cancel);
+            await query.With(new() { Budget = 0 }).FirstOrDefaultAsync(Cancel);
             return null;
         }
         catch (GossipClusterException refused) when (refused.Title == "no-such-index")

@@ -1,6 +1,7 @@
 using System.Linq.Expressions;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Client;
 using Predicate = System.Linq.Expressions.Expression<System.Func<GossipCluster.Embedded.Tests.Queries.Ticket, bool>>;
 
 namespace GossipCluster.Embedded.Tests.Queries;
@@ -27,7 +28,7 @@ internal sealed class RandomTickets(Random random)
         Expression Body(int depth)
         {
             var body = depth == 0
-                ? new Rebinding(ticket).Visit(Pick(OnScalars, OnScalars, OnTexts, OnCollections, OnObjects)().Body)
+                ? new Rebinding(ticket).Visit(Pick(OnScalars, OnScalars, OnTexts, OnCollections, OnObjects, OnFunctions, OnPairs)().Body)
                 : Expression.MakeBinary(Pick(ExpressionType.AndAlso, ExpressionType.OrElse), Body(depth - 1), Body(random.Next(depth)));
             return random.Next(4) == 0 ? Expression.Not(body) : body;
         }
@@ -97,6 +98,40 @@ internal sealed class RandomTickets(Random random)
             t => t.Pet is Dog && ((Dog)t.Pet).Age == number, t => t.Pet is Bird && ((Bird)t.Pet).Age == number);
     }
 
+    private Predicate OnFunctions()
+    {
+        var (text, number, marks, time) = (Text(), Number(), Marks(), Time());
+        var day = Pick(time.Date, time.DateTime, DateTime.MinValue, DateTime.MaxValue);
+        var wanted = Pick<int?>(null, number);
+        var search = Pick(null, " ", "an", "ANN b", "bob ann", "text", "no t", "42", "?");
+        return Pick(
+#pragma warning disable CA1862 // Applications write this form.
+            t => t.Body.Trim() == text, t => t.Body.Trim().ToLowerInvariant() == text.ToLowerInvariant(),
+#pragma warning restore CA1862
+            t => string.IsNullOrWhiteSpace(t.Body), t => t.Body.Contains(text), t => t.Body.Contains('n'),
+            t => t.Body.Contains(text, StringComparison.OrdinalIgnoreCase), t => t.Title.EndsWith(text, StringComparison.Ordinal),
+            t => t.Tags != null && t.Tags.Any(tag => tag != null && tag.Length > number && tag.EndsWith('n')),
+            t => t.Marks.HasFlag(marks), t => t.NamedMarks.HasFlag(marks), t => (t.Marks & marks) != Queries.Marks.None,
+            t => (t.NamedMarks & marks) == Queries.Marks.Paid, t => (t.Priority & 1) == 0,
+            t => t.Team == new TeamId(number), t => t.Team.Value > number, t => t.Room != new RoomId(number),
+            t => SearchText.Of(t.Title, t.Body, t.Assignee).Matches(search),
+            t => t.Parts.Any(part => SearchText.Of(part.Sku).Matches(search)),
+            WithAnyOperator(t => t.Room.Value == number), WithAnyOperator(t => t.Body.Trim().Length == number),
+            WithAnyOperator(t => t.Parts.Count == number), WithAnyOperator(t => t.Counts.Count == number),
+            t => t.Tags != null && t.Tags.Length == 2, t => t.Parts.Any(part => part.Sizes.Count > number),
+            WithAnyOperator(t => t.Created.Year == 2029 + number), WithAnyOperator(t => t.Rank.GetValueOrDefault() == number),
+            t => t.Priority == (wanted ?? t.Priority), t => t.Assignee == (search ?? t.Assignee),
+            WithAnyOperator(t => t.Created.Date == day), t => t.Due != null && t.Due.Value.Date == day);
+    }
+
+    private Predicate OnPairs() => Pick(
+        WithAnyOperator(t => t.Priority == t.Rank), WithAnyOperator(t => t.Price == t.Priority), WithAnyOperator(t => t.State == t.Named),
+        WithAnyOperator(t => t.Former == t.State), WithAnyOperator(t => t.Title.Length == t.Parts.Count),
+        t => t.Assignee == t.Title, t => t.Title != t.Body, t => string.Equals(t.Title, t.Assignee, StringComparison.OrdinalIgnoreCase),
+        t => t.IsUrgent == t.IsPaid, t => t.Main != null && t.Spare != null && t.Main.Quantity > t.Spare.Quantity,
+        t => t.Main != null && t.Main.Sku == t.Assignee, t => t.Pet != null && t.Pet.Legs <= t.Priority,
+        t => t.Parts.Any(part => part.Quantity < part.Sizes.Count));
+
     private Predicate WithAnyOperator(Predicate shape)
     {
         var equal = (BinaryExpression)shape.Body;
@@ -133,6 +168,11 @@ internal sealed class RandomTickets(Random random)
         Main = Pick(null, Part(), Part()),
         Spare = Pick(null, Part(), Part()),
         Pet = Pick<Animal?>(null, new Dog(Number(), Number()), new Puppy(Number(), Number()), new Bird(Number(), Number())),
+        Body = Pick(Text(), $" {Text()}\t", $"{Text()}, {Text()}"),
+        Marks = Marks(),
+        NamedMarks = Marks(),
+        Team = new TeamId(Number()),
+        Room = new RoomId(Number()),
     };
 
     private void DropMembers(JsonNode? node)
@@ -153,6 +193,9 @@ internal sealed class RandomTickets(Random random)
 
     // The last one has no name.
     private State State() => (State)random.Next(4);
+
+    // The bit 4 has no name.
+    private Marks Marks() => (Marks)Pick(0, 1, 2, 3, 6, 10, 11);
 
     private string Text() => Pick("", "ann", "Ann", "ANN", "anna", "bob", "Änn", "änn", "42", "a\"_");
 

@@ -11,6 +11,15 @@ internal enum State : byte
     Closed,
 }
 
+[Flags]
+internal enum Marks
+{
+    None = 0,
+    Urgent = 1,
+    Paid = 2,
+    Late = 8,
+}
+
 [KeyPrefix("ticket/")]
 internal sealed class Ticket
 {
@@ -66,6 +75,31 @@ internal sealed class Ticket
     public Part? Spare { get; set; }
 
     public Animal? Pet { get; set; } = new Dog();
+
+    public string Body { get; set; } = "No text";
+
+    public Marks Marks { get; set; } = Marks.Paid;
+
+    [JsonConverter(typeof(JsonStringEnumConverter<Marks>))]
+    public Marks NamedMarks { get; set; } = Marks.Urgent;
+
+    public TeamId Team { get; set; } = new(1);
+
+    public RoomId Room { get; set; } = new(2);
+}
+
+/// <summary>An id that is stored as an object.</summary>
+internal readonly record struct TeamId(int Value);
+
+/// <summary>An id that is stored as its number.</summary>
+[JsonConverter(typeof(RoomNumbers))]
+internal readonly record struct RoomId(int Value);
+
+internal sealed class RoomNumbers : JsonConverter<RoomId>
+{
+    public override RoomId Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => new(reader.GetInt32());
+
+    public override void Write(Utf8JsonWriter writer, RoomId value, JsonSerializerOptions options) => writer.WriteNumberValue(value.Value);
 }
 
 internal sealed record Part(string? Sku, int Quantity = 1)

@@ -1,5 +1,7 @@
 using System.Reflection;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using GossipCluster.Client;
 using GossipCluster.Commands.Security;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.MultiNode.TestKit;
@@ -62,6 +64,42 @@ public sealed class OldProgramSpec : ClusterTest
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
 
         foreach (var node in cluster) await TestApplication.AssertClientWorksAsync(TestApplication.OfThisTree, node, node.Name);
+    }
+
+    [Fact]
+    public async Task Scans_and_functions_are_refused_clearly_until_the_last_node_is_upgraded()
+    {
+        TakesLong();
+        var program = OldProgram();
+        Assert.SkipUnless(VersionOf(program) is { Major: 0, Minor: 6 }, "Only version 0.6 has conditions and lacks scans.");
+        var cluster = Start(2, new ClusterPlan { Later = ["n1"] });
+        cluster[0].Install(program);
+        await cluster[0].RestartAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+        var client = cluster[1].Client;
+        await client.Documents.PutAsync("b", "k", JsonElement.Parse("""{"a":"x","b":1}"""), cancel: Cancel);
+        await client.AddIndexesAsync("documents", ["/a"], Cancel);
+        string[] queries = ["""{"where":{"/a":"x"}}""", """{"where":{"/b":1}}""", """{"where":{"/a":"x","length(/a)":1}}"""];
+
+        Assert.Equal("1 no-such-index older-nodes", await AnswersAsync(Cancel));
+        await Assert.ThrowsAsync<GossipClusterException>(() => client.AddIndexesAsync("documents", ["words(/a)"], Cancel));
+
+        await cluster[0].StopAsync();
+        cluster[0].Install(null);
+        await cluster[0].RestartAsync();
+        await Eventually.EqualAsync("1 1 1", AnswersAsync, Patience, Cancel);
+
+        async Task<string> AnswersAsync(CancellationToken cancel) => string.Join(' ', await Task.WhenAll(queries.Select(async query =>
+        {
+            try
+            {
+                return $"{(await client.SearchJsonAsync("documents", "b", query, cancel: cancel)).GetProperty("results").GetArrayLength()}";
+            }
+            catch (GossipClusterException refused)
+            {
+                return refused.Title;
+            }
+        })));
     }
 
     [Fact]

@@ -13,9 +13,8 @@ internal sealed partial class History<T, TOlder>
         var holds = condition.Compile(preferInterpretation: true);
         var onDevice = _type == Stage.Atomic && _random.Next(2) == 0;
         Note($"A query of {trait} {(onDevice ? "on a device" : "in the cluster")} with v = {number}");
-        var query = onDevice
-            ? (await SyncedDeviceAsync()).Query<T>()
-            : _documents.Query<T>(_bucket).With(new QueryOptions { Index = IndexQuery.KeyIndex });
+        var options = new QueryOptions { Index = number % 2 == 0 ? IndexQuery.KeyIndex : null };
+        var query = onDevice ? (await SyncedDeviceAsync()).Query<T>() : _documents.Query<T>(_bucket).With(options);
 
         IReadOnlyList<Found<T>> found = [];
         if (await RefusalOfAsync(async () => found = await query.Where(condition).ToListAsync(Cancel)) is { } refusal)

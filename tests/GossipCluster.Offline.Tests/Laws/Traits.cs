@@ -40,7 +40,7 @@ internal static class Traits
         new("new member", "public long Level { get; SET; } = 2;", "h.Level", Set("Level", "v % 3"), Add("Level", "long", "1"))
         {
             OlderMembers = string.Empty,
-            Conditions = ["h.Level == v % 3"],
+            Conditions = ["h.Level == v % 3", "(h.Level & 2) != 0"],
         },
         new("unsigned", "public uint Left { get; SET; }", "h.Left", Set("Left", "(uint)v % 2"), Add("Left", "uint", "-1")),
         new("byte", "public byte Shade { get; SET; }", "h.Shade", Set("Shade", "(byte)v"), Add("Shade", "byte", "100")),
@@ -64,6 +64,7 @@ internal static class Traits
             Set("Room", "v % 2 + 1"), Set("Floor", "v % 2"))
         {
             OlderMembers = "public int Room { get; SET; }",
+            Conditions = ["h.Floor < h.Room"],
             Unique = ["h.Floor", "h.Room"],
         },
     ];
@@ -72,7 +73,11 @@ internal static class Traits
     [
         new("name", "public string Name { get; SET; } = \"\";", "h.Name", Set("Name", "Word(v)"))
         {
-            Conditions = ["h.Name == Word(v)", "h.Name.ToLower() == Word(v).ToLower()"],
+            Conditions =
+            [
+                "h.Name == Word(v)", "h.Name.ToLower() == Word(v).ToLower()", "h.Name.Trim().Length > v % 6",
+                "h.Name.Contains(Word(v).Substring(1), StringComparison.OrdinalIgnoreCase)", "SearchText.Of(h.Name).Matches(Word(v))",
+            ],
         },
         new("subject", "public string Subject { get; SET; } = \"\";", "h.Subject", Set("Subject", "Heading(v)"))
         {
@@ -88,7 +93,7 @@ internal static class Traits
         },
         new("time", "public DateTimeOffset Placed { get; SET; }", "h.Placed.UtcTicks", Set("Placed", "Moment(v)"))
         {
-            Conditions = ["h.Placed >= Moment(v)"],
+            Conditions = ["h.Placed >= Moment(v)", "h.Placed.Date <= Moment(v).Date"],
         },
     ];
 
@@ -196,7 +201,7 @@ internal static class Traits
             Run("h.Tags.RemoveAll(tag => tag == Word(v));", "RemoveAll(x => h.Tags, tag => tag == Word(v))"),
             Run("h.Tags.Reverse();"))
         {
-            Conditions = ["h.Tags.Contains(Word(v))"],
+            Conditions = ["h.Tags.Contains(Word(v))", "h.Tags.Count > v % 3"],
         },
         new(
             "set", "public HashSet<int> Codes { get; SET; } = [1];", "h.Codes.Order()",

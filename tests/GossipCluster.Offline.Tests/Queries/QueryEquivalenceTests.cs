@@ -17,7 +17,8 @@ public sealed class QueryEquivalenceTests : DeviceTest
     [
         t => t.Assignee, t => t.Title, t => t.Title.ToLowerInvariant(), t => t.State, t => t.Former, t => t.Priority, t => t.Rank,
         t => t.IsUrgent, t => t.IsPaid, t => t.Price, t => t.Score, t => t.Grade, t => t.Owner, t => t.Created, t => t.Due,
-        t => t.Shipped, t => t.Opens, t => t.Seen,
+        t => t.Shipped, t => t.Opens, t => t.Seen, t => t.Named, t => t.Body.Trim(), t => t.Parts.Count, t => t.Created.Date,
+        t => t.Room.Value,
     ];
 
     private static readonly string[] Keys = [.. Enumerable.Range(10, 70).Select(number => FormattableString.Invariant($"ticket/{number}"))];
@@ -84,6 +85,7 @@ public sealed class QueryEquivalenceTests : DeviceTest
             (t => t.Price, t => t.Price), (t => t.Rank, t => t.Rank), (t => t.Spare!.Quantity, t => t.Spare?.Quantity));
 
         await CheckPagesAsync(query, expected);
+        await new ListScreen(_random, query, expected.ConvertAll(one => new Found<Ticket>(one.Key, one.Value))).CheckAsync();
         Assert.Equal(expected.Count, await query.CountAsync(Cancel));
         Assert.Equal(expected.Sum(one => oracle(one.Value)), await query.SumAsync(member, Cancel));
         Assert.Equal(expected.Select(one => one.Key), (await onNode.ToListAsync(Cancel)).Select(one => one.Key));

@@ -69,6 +69,12 @@ internal abstract record Clause
 
     public sealed record Prefix(Subject Subject, string Text) : Test(Subject);
 
+    /// <summary>The member has a text inside, or at its end.</summary>
+    public sealed record HasText(Subject Subject, string Text, bool IsAtEnd) : Test(Subject);
+
+    /// <summary>The member is on one side of another member. Without a side, they are equal.</summary>
+    public sealed record Comparison(Subject Subject, Side? Side, Subject Other) : Test(Subject);
+
     /// <summary>The member is absent, or its parent is absent or null.</summary>
     public sealed record Missing(Subject Subject) : Test(Subject);
 
@@ -78,6 +84,18 @@ internal abstract record Clause
 /// <summary>Which values a bound admits.</summary>
 internal readonly record struct Side(bool IsAbove, bool IncludesBound)
 {
+    /// <summary>The test in a condition.</summary>
+    public string Name => (IsAbove, IncludesBound) switch
+    {
+        (true, true) => "from",
+        (true, false) => "above",
+        (false, true) => "to",
+        (false, false) => "below",
+    };
+
+    /// <summary>The side on which the bound lies, seen from the admitted values.</summary>
+    public Side Opposite => this with { IsAbove = !IsAbove };
+
     /// <summary>Takes the result of comparing a value with the bound.</summary>
     public bool Admits(int comparison) => comparison == 0 ? IncludesBound : (comparison > 0) == IsAbove;
 }

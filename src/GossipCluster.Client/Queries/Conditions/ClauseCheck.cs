@@ -14,6 +14,9 @@ internal static class ClauseCheck
         Clause.Not not => Condition.Negate(not.Inner.ToCondition()),
         Clause.SomeElement some =>
             new Condition.AnyElement(some.Subject.ToOperand().Member!, some.Inner.ToCondition(), HoldsIfMissing: false),
+        Clause.HasText inner when inner.Subject.ToOperand() is var operand =>
+            new Condition.HasText(operand, new TextPattern(operand.PrefixOf(inner.Text), inner.IsAtEnd), HoldsIfMissing: false),
+        Clause.Comparison both => new Condition.Comparison(both.Subject.ToOperand(), both.Side?.Name ?? "eq", both.Other.ToOperand()),
         Clause.Test test => ToCondition(test, test.Subject.ToOperand()),
         _ => throw new UnreachableException(clause.GetType().Name),
     };

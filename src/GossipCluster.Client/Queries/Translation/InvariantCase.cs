@@ -28,6 +28,9 @@ internal sealed class InvariantCase(bool isComparedValue) : ExpressionVisitor
         && call.Method.DeclaringType == typeof(string)
         && call.Method.Name is "ToLower" or "ToUpper" or "ToLowerInvariant" or "ToUpperInvariant";
 
+    private static Expression? Untrimmed(Expression? node) =>
+        node is MethodCallExpression { Method.Name: nameof(string.Trim), Object: { } text } ? Untrimmed(text) : node;
+
     private bool Compares(params Expression?[] operands) =>
-        !isComparedValue && Array.Exists(operands, operand => ChangesCase(operand) && !CapturedValues.IsValue(operand!));
+        !isComparedValue && Array.Exists(operands, operand => ChangesCase(Untrimmed(operand)) && !CapturedValues.IsValue(operand!));
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Client.Queries;
 
@@ -10,7 +11,10 @@ internal sealed class MemberTests(QueryMember member)
 {
     private readonly StoredForm _form = StoredForm.Of(member);
 
-    private bool IsExactText => member.Type == typeof(string) && _form.IsVerbatim && !member.Subject.IgnoresCase;
+    private bool IsExactText =>
+        member.Type == typeof(string) && _form.IsVerbatim && member.Subject is { IgnoresCase: false, IsComputed: false };
+
+    private bool IsNamedEnum => member.Type.IsEnum && !_form.IsVerbatim && !member.Type.IsDefined(typeof(FlagsAttribute), inherit: false);
 
     public Clause IsNull()
     {
@@ -23,6 +27,8 @@ internal sealed class MemberTests(QueryMember member)
     public Clause EqualTo(object? value)
     {
         if (value is null) return IsNull();
+        if (member.Wrapped is { } inner) return IsWrapperOf(inner, value);
+        if (member.Function == ValueFunction.Date) return new DateTests(member).EqualTo((DateTime)AsMemberType(value));
 
         RequireComparable();
         if (value is double.NaN or float.NaN || (value is string text && !HasCaseOfMember(text))) return Clause.False;
@@ -39,8 +45,8 @@ internal sealed class MemberTests(QueryMember member)
     public Clause Beyond(Side side, object? bound)
     {
         if (bound is null or double.NaN or float.NaN) return Clause.False;
-        if (member.Type.IsEnum && !_form.IsVerbatim && !member.Type.IsDefined(typeof(FlagsAttribute), inherit: false))
-            return NamesBeyond(side, StoredForm.NumberOf(bound));
+        if (IsNamedEnum) return NamesBeyond(side, StoredForm.NumberOf(bound));
+        if (member.Function == ValueFunction.Date) return new DateTests(member).Beyond(side, (DateTime)AsMemberType(bound));
 
         RequireOrder();
         if (bound is string text && !HasCaseOfMember(text)) throw Untranslatable.Because(member, "Give its bound in lower case too.");
@@ -57,12 +63,32 @@ internal sealed class MemberTests(QueryMember member)
         return HasCaseOfMember(prefix) ? new Clause.Prefix(member.Subject, prefix) : Clause.False;
     }
 
+    public Clause HasText(string text, bool isAtEnd)
+    {
+        RequireVerbatim();
+        return HasCaseOfMember(text) ? new Clause.HasText(member.Subject, text, isAtEnd) : Clause.False;
+    }
+
+    /// <summary>The member in a form that nodes sort as C# does. An enum that is stored by name sorts by its numbers.</summary>
+    public QueryMember Sortable()
+    {
+        var names = IsNamedEnum ? _form.EnumValues().Distinct().Select(value => (Json: _form.Write(value), Value: value)).ToList() : [];
+        if (names.Count == 0 || names.Exists(name => name.Json.ValueKind != JsonValueKind.String))
+        {
+            RequireOrder();
+            return member;
+        }
+
+        var ranks = names.Select(name => $"{Scalars.Of(name.Json.GetString()).GetRawText()}:{StoredForm.NumberOf(name.Value)}");
+        return member with { Function = ValueFunction.Rank($"{{{string.Join(',', ranks)}}}") };
+    }
+
     public void RequireComparable()
     {
         var isUntyped = member.Type == typeof(object) || member.Type == typeof(JsonElement) || member.Type.IsAssignableTo(typeof(JsonNode));
         if (isUntyped) throw Untranslatable.Because(member, "Give it the type of its values, such as string or decimal.");
-        if (member.Place.Contract.Kind != JsonTypeInfoKind.None) throw NoScalar();
-        if (member.Subject.IgnoresCase) RequireVerbatim();
+        if (member.Contract.Kind != JsonTypeInfoKind.None) throw NoScalar();
+        if (member.Subject.IgnoresCase || member.Trims) RequireVerbatim();
         if (!_form.HasOneSpelling)
             throw Untranslatable.Because(member, "Its equal values can be stored as different texts. Store it in its standard form.");
     }
@@ -81,6 +107,13 @@ internal sealed class MemberTests(QueryMember member)
     {
         if (_form.IsVerbatim) return;
         throw Untranslatable.Because(member, "It is stored converted. Add a computed property in the standard form, and use that.");
+    }
+
+    private Clause IsWrapperOf(QueryMember inner, object wrapper)
+    {
+        var value = inner.Place.Stored!.Property.Get!(AsMemberType(wrapper));
+        var isEqual = new MemberTests(inner).EqualTo(value);
+        return value is null ? Clause.AllOf(isEqual, IsNull().Negated()) : isEqual;
     }
 
     private NotSupportedException NoScalar() =>

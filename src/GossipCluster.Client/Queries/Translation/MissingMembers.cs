@@ -14,11 +14,14 @@ internal sealed record Absence(Clause When, JsonElement Value, bool HasOwner = t
 /// A missing <c>Address.Zip</c> has up to three values: the default of <c>Zip</c>, the one in the default of <c>Address</c>, and null
 /// if the address is null. So one default for each pointer is not enough, and the condition of an index cannot have any.
 /// </remarks>
-internal static class MissingMembers
+internal static partial class MissingMembers
 {
     /// <summary>Tests of one member stay together, so that an index can narrow them.</summary>
     public static Clause Resolve(Clause condition, IReadOnlyDictionary<string, DocumentMember> members)
     {
+        if (condition is Clause.Not { Inner: var inner } && ReadsSeveral(inner)) return Resolve(inner, members).Negated();
+        if (condition is Clause.Comparison comparison) return Resolve(comparison, members);
+        if (condition is Clause.Test { Subject.IsWords: true } word) return ResolveWord(word, members);
         if (OnlySubjectOf(condition) is { } only)
             return members.TryGetValue(only.Pointer, out var member) ? Resolve(condition, only, AbsencesOf(member)) : condition;
 
@@ -64,8 +67,11 @@ internal static class MissingMembers
             .DistinctBy(value => value.GetRawText(), StringComparer.Ordinal),
     ];
 
-    private static Subject? OnlySubjectOf(Clause condition) =>
-        condition.Tests().Select(test => test.Subject).Distinct().ToList() is [var only] ? only : null;
+    private static Subject? OnlySubjectOf(Clause condition)
+    {
+        if (condition.Tests().Any(ReadsSeveral)) return null;
+        return condition.Tests().Select(test => test.Subject).Distinct().ToList() is [var only] ? only : null;
+    }
 
     private static Clause Resolve(Clause condition, Subject subject, List<Absence> absences)
     {
@@ -97,8 +103,14 @@ internal static class MissingMembers
         return defaults;
     }
 
-    private static JsonElement DefaultOf(StoredMember member) =>
-        member.Owner.Constants.TryGetValue(member.Name, out var constant) ? Scalars.Of(constant) : Omitted(member);
+    private static JsonElement DefaultOf(StoredMember member)
+    {
+        if (member.Owner.Constants.TryGetValue(member.Name, out var constant)) return Scalars.Of(constant);
+
+        // The source generator offers no way to make a sample of such a struct. All its members begin as zero.
+        var startsEmpty = member.Owner.Contract is { Type.IsValueType: true, CreateObject: null, ConstructorAttributeProvider: null };
+        return startsEmpty && !member.IsComputed ? ZeroOf(member) : Omitted(member);
+    }
 
     /// <summary>The value that the serializer leaves out; undefined if it writes all.</summary>
     private static JsonElement Omitted(StoredMember member)
@@ -110,7 +122,13 @@ internal static class MissingMembers
             JsonIgnoreCondition.WhenWritingNull when zero is null => true,
             _ => member.Property.ShouldSerialize is not null,
         };
-        if (!omits || (zero is not null && member.IsCollection)) return default;
+        return omits ? ZeroOf(member) : default;
+    }
+
+    private static JsonElement ZeroOf(StoredMember member)
+    {
+        var zero = ClassReflection.DefaultOf(member.Contract.Type);
+        if (zero is not null && member.IsCollection) return default;
 
         // A computed member of a struct can throw without its initial values.
         return ClassSamples.OrNull<object>(() => JsonSerializer.SerializeToElement(zero, member.Contract)) as JsonElement? ?? default;

@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using GossipCluster.Json.Conditions.Words;
 
 namespace GossipCluster.Client.Queries;
 
@@ -11,9 +12,15 @@ internal sealed partial class PredicateReader
     /// <summary>A method of the application can have any meaning, whatever its name is.</summary>
     private static bool IsOfFramework(MethodCallExpression call) => ClassReflection.IsOfFramework(call.Method.DeclaringType!);
 
+    private static Expression Unboxed(Expression value) =>
+        value is UnaryExpression cast && cast.Type == typeof(object) ? cast.Operand : value;
+
+    private static MethodCallExpression Trimmed(Expression text) =>
+        Expression.Call(text, typeof(string).GetMethod(nameof(string.Trim), [])!);
+
     private static object? ArgumentOf(Expression argument) => CapturedValues.IsValue(argument)
         ? CapturedValues.Of(argument)
-        : throw Untranslatable.Because(argument, $"This argument must not depend on the document. {Untranslatable.ComputeIt}");
+        : throw Untranslatable.Because(argument, "This argument must not depend on the document.");
 
     /// <summary>Takes a comparison, a comparer or null.</summary>
     private static bool IgnoresCase(object? how, Expression call) => how switch
@@ -32,14 +39,17 @@ internal sealed partial class PredicateReader
         {
             ("Equals", [var left, var right]) when IsOfFramework(call) || call.Object?.Type == right.Type =>
                 AreEqual(left, right, how: null, call),
+            (nameof(SearchText.Matches), [var text, var search]) when text.Type == typeof(SearchText) => HasWords(text, search),
             _ when !IsOfFramework(call) => throw Untranslatable.Because(call, $"The cluster cannot run it. {Untranslatable.ComputeIt}"),
             ("Equals", [var left, var right, var how]) when isOfText => AreEqual(left, right, ArgumentOf(how), call),
             ("Equals", [var comparer, var left, var right]) => AreEqual(left, right, ArgumentOf(comparer), call),
             ("StartsWith", [var text, var prefix]) when isOfText => StartsWith(text, prefix, how: null, call),
             ("StartsWith", [var text, var prefix, var how]) when isOfText => StartsWith(text, prefix, ArgumentOf(how), call),
             ("IsNullOrEmpty", [var text]) => Clause.AnyOf(Equal(text, value: null), Equal(text, string.Empty)),
-            ("Contains" or "EndsWith", _) when isOfText =>
-                throw Untranslatable.Because(call, "There is no search inside a text. Use StartsWith, or store its words in a list."),
+            ("IsNullOrWhiteSpace", [var text]) => Clause.AnyOf(Equal(text, value: null), Equal(Trimmed(text), string.Empty)),
+            ("Contains" or "EndsWith", [var text, var part]) when isOfText => HasText(text, part, how: null, call),
+            ("Contains" or "EndsWith", [var text, var part, var how]) when isOfText => HasText(text, part, ArgumentOf(how), call),
+            ("HasFlag", [var flags, var flag]) => HasFlag(flags, flag, call),
             ("Contains", [var collection, var item]) => Contains(collection, item, comparer: null, call),
             ("Contains", [var collection, var item, var comparer]) => Contains(collection, item, ArgumentOf(comparer), call),
             ("ContainsKey", [var entries, _]) when CapturedValues.IsValue(entries) =>
@@ -55,6 +65,12 @@ internal sealed partial class PredicateReader
 
     private Clause AreEqual(Expression left, Expression right, object? how, Expression call)
     {
+        if (!CapturedValues.IsValue(left) && !CapturedValues.IsValue(right))
+        {
+            var isSameType = Unboxed(left).Type == Unboxed(right).Type;
+            if (isSameType) return ComparePair(left, side: null, right, IgnoresCase(how, call));
+        }
+
         var (named, value, _) = SidesOf(left, right, call);
         return Equal(named, value, IgnoresCase(how, call));
     }
@@ -63,6 +79,28 @@ internal sealed partial class PredicateReader
     {
         var start = ArgumentOf(prefix)?.ToString() ?? throw Untranslatable.Because(call, "The prefix is null.");
         return Test(text, tests => tests.StartsWith(start), IgnoresCase(how, call));
+    }
+
+    private Clause HasText(Expression text, Expression part, object? how, MethodCallExpression call)
+    {
+        var wanted = ArgumentOf(part)?.ToString() ?? throw Untranslatable.Because(call, "The text to find is null.");
+        return Test(text, tests => tests.HasText(wanted, isAtEnd: call.Method.Name == nameof(string.EndsWith)), IgnoresCase(how, call));
+    }
+
+    private Clause HasWords(Expression text, Expression search)
+    {
+        var subject = Use(root.Find(text)).Subject;
+        var words = TextWords.WantedBy((string?)ArgumentOf(search) ?? string.Empty);
+        return Clause.AllOf(words.Select(TestOf));
+
+        Clause TestOf(WantedWord word) =>
+            word.IsPrefix ? new Clause.Prefix(subject, word.Text) : Clause.OneOf(subject, Scalars.Of(word.Text));
+    }
+
+    private Clause HasFlag(Expression flags, Expression flag, Expression call)
+    {
+        var bits = FlagTests.BitsOf(ArgumentOf(flag) ?? throw Untranslatable.Because(call, "The flag is null."));
+        return new FlagTests(Use(root.Find(flags))).Masked(mask: bits, wanted: bits);
     }
 
     private Clause Contains(Expression collection, Expression item, object? comparer, Expression call)

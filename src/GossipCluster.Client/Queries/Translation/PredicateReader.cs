@@ -87,7 +87,9 @@ internal sealed partial class PredicateReader(QueryMember root, List<QueryMember
     private QueryMember Use(QueryMember member)
     {
         used.Add(member);
-        Members[member.Place.Pointer] = member.Place;
+        foreach (var source in member.Sources) Members[source.Place.Pointer] = source.Place;
+        if (member.Function is { GivesWords: true }) used.AddRange(member.Sources);
+        if (member.Wrapped is { } inner) Use(inner);
         return member;
     }
 }

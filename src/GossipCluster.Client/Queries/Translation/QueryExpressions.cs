@@ -30,6 +30,9 @@ internal sealed record QueryExpressions(Type Class, DocumentJson Json)
 
     public LambdaExpression? Sum { get; init; }
 
+    /// <summary>How many results to leave out.</summary>
+    public int Skip { get; init; }
+
     /// <param name="used">Gets each member that is tested or sorted by.</param>
     /// <exception cref="NotSupportedException">A part cannot be translated. The message has the cure.</exception>
     public Search Translate(List<QueryMember> used)
@@ -40,6 +43,8 @@ internal sealed record QueryExpressions(Type Class, DocumentJson Json)
         if (Sum is null) return new Search(where, Scope.ToCondition(), order, Sum: null, defaults);
 
         var added = QueryMember.DocumentOf(Sum, Json).FindAmount(Sum.Body);
+        if (added.Function is not null) throw Untranslatable.Because(added, "A sum needs a stored number. Store it in a property.");
+
         new MemberTests(added).RequireVerbatim();
         var absences = MissingMembers.AbsencesOf(added.Place).ToLookup(one => IsAmount(one.Value));
         var amounts = MissingMembers.ValuesOf(absences[true]);
@@ -56,8 +61,7 @@ internal sealed record QueryExpressions(Type Class, DocumentJson Json)
         {
             if (selector is null) return Subject.Key;
 
-            var member = MemberOf(selector);
-            new MemberTests(member).RequireOrder();
+            var member = new MemberTests(MemberOf(selector)).Sortable();
             used.Add(member);
             if (MissingMembers.ValuesOf(MissingMembers.AbsencesOf(member.Place)) is [var only]) defaults[member.Place.Pointer] = only;
             return member.Subject;
@@ -66,5 +70,9 @@ internal sealed record QueryExpressions(Type Class, DocumentJson Json)
 
     private static bool IsAmount(JsonElement value) => Scalars.Compare(value, Scalars.Of(0)) is < 0 or > 0;
 
-    private QueryMember MemberOf(LambdaExpression selector) => QueryMember.DocumentOf(selector, Json).Find(selector.Body);
+    /// <summary>The member of an order or a group.</summary>
+    public QueryMember MemberOf(LambdaExpression selector) =>
+        QueryMember.DocumentOf(selector, Json).Find(selector.Body) is { Subject.IsWords: false } member
+            ? member
+            : throw Untranslatable.Because(selector, "Words can only be searched, with Matches.");
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Linq.Expressions;
 using System.Text.Json.Serialization.Metadata;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Client.Queries;
 
@@ -19,27 +20,30 @@ internal enum LetterCase
 /// <param name="Place">Its place in the document, or in an element.</param>
 /// <param name="Source">The C# that names it, such as <c>ticket.Address!.Zip</c>.</param>
 /// <param name="Parameter">The parameter with which that begins.</param>
-internal sealed record QueryMember(DocumentMember Place, string Source, ParameterExpression Parameter)
+internal sealed partial record QueryMember(DocumentMember Place, string Source, ParameterExpression Parameter)
 {
     /// <summary>The collection, if the parameter is one of its elements.</summary>
     public QueryMember? Collection { get; private init; }
 
     public LetterCase Case { get; init; }
 
-    public Subject Subject => new(Place.Pointer, IgnoresCase: Case != LetterCase.AsStored);
+    public Subject Subject => Function is { GivesWords: true }
+        ? Subject.Of(Operand.OfWords(Sources.Select(source => new IndexedMember(source.Place.Pointer))))
+        : new(Place.Pointer, IgnoresCase: Case != LetterCase.AsStored) { Trims = Trims, Function = Function };
 
     /// <summary>The subject from the document, through all collections.</summary>
-    public Subject Indexed => Subject with { Pointer = Collection?.Indexed.Pointer + Place.Pointer };
+    public Subject Indexed => Collection is null ? Subject : Subject.Inside(Collection.Indexed.Pointer);
 
     /// <summary>Its type, without <see cref="Nullable{T}"/>.</summary>
-    public Type Type => Plain(Place.Contract.Type);
+    public Type Type => Plain(Contract.Type);
 
-    public bool IsCollection => Place.Contract.Kind == JsonTypeInfoKind.Enumerable;
+    public bool IsCollection => Contract.Kind == JsonTypeInfoKind.Enumerable;
 
     /// <summary>The source for use before a dot.</summary>
-    public string Receiver => Place.Stored?.Property.IsGetNullable == true && !Source.EndsWith(".Value", StringComparison.Ordinal)
-        ? $"{Source}!"
-        : Source;
+    public string Receiver =>
+        Place.Stored?.Property.IsGetNullable == true && Function is null && !Source.EndsWith(".Value", StringComparison.Ordinal)
+            ? $"{Source}!"
+            : Source;
 
     public static QueryMember DocumentOf(LambdaExpression lambda, DocumentJson json) =>
         RootOf(lambda.Parameters[0], json.ContractOf(lambda.Parameters[0].Type), json);
@@ -48,7 +52,7 @@ internal sealed record QueryMember(DocumentMember Place, string Source, Paramete
     public QueryMember Element(ParameterExpression? parameter = null)
     {
         var contract = Place.Element()?.Contract
-            ?? throw Untranslatable.Because(Source, $"It is not stored as an array. {Untranslatable.ComputeIt}");
+            ?? throw Untranslatable.Because(Source, "It is not stored as an array, so its elements cannot be tested.");
         return RootOf(parameter ?? Expression.Parameter(contract.Type, "element"), contract, Place.Json) with { Collection = this };
     }
 
@@ -66,7 +70,7 @@ internal sealed record QueryMember(DocumentMember Place, string Source, Paramete
             when text.Type == typeof(string) => Find(text) with { Case = LetterCase.Lower },
         MethodCallExpression { Method.Name: "ToUpper" or "ToUpperInvariant", Object: { } text, Arguments: [] }
             when text.Type == typeof(string) => Find(text) with { Case = LetterCase.Upper },
-        _ => throw Untranslatable.Because(expression, $"It is no stored member. {Untranslatable.ComputeIt}"),
+        _ => Computed(expression) ?? throw Untranslatable.Because(expression, $"It is no stored member. {Untranslatable.ComputeIt}"),
     };
 
     /// <summary>Like <see cref="Find"/>, for a sum. Null adds nothing there, so <c>?? 0</c> makes no difference.</summary>
@@ -130,8 +134,10 @@ internal sealed record QueryMember(DocumentMember Place, string Source, Paramete
         var owner = access.Expression!.Type;
         var source = $"{Receiver}.{access.Member.Name}";
         if (access.Member.Name == "Value" && owner != Plain(owner)) return this with { Source = source };
-        if (Place.Property(owner, access.Member.Name) is { } found)
+        if (Contract == Place.Contract && Place.Property(owner, access.Member.Name) is { } found)
             return this with { Place = Untranslatable.IfTimeless(found), Source = source };
+
+        if (ComputedProperty(access) is { } computed) return computed;
 
         throw Untranslatable.Because(access, Place.Contract.Kind == JsonTypeInfoKind.None
             ? $"{Source} is stored as one value, so compare all of it, for example with a range. {Untranslatable.ComputeIt}"

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Client.Queries;
 
@@ -36,6 +38,7 @@ internal sealed class StoredForm
         IsVerbatim = isRegular && samples.TrueForAll(one => IsWrittenAs(one.Value, one.Json!.Value));
         HasOneSpelling = Twins().All(pair => AreSpelledAlike(pair.One, pair.Other));
 
+        IsTimeText = isRegular && samples.TrueForAll(one => HasDateOf(one.Value, one.Json!.Value));
         var ascends = isRegular && HasOneSpelling && steps.TrueForAll(step => step <= 0) && steps.Exists(step => step < 0);
         KeepsOrder = IsVerbatim || (ascends && !_type.IsEnum && _type != typeof(string));
     }
@@ -51,7 +54,10 @@ internal sealed class StoredForm
 
     public bool KeepsOrder { get; }
 
-    public static StoredForm Of(QueryMember member) => Known.GetOrAdd(member.Place.Contract, static contract => new StoredForm(contract));
+    /// <summary>True if a time is stored as a text in which nodes find its date.</summary>
+    public bool IsTimeText { get; }
+
+    public static StoredForm Of(QueryMember member) => Known.GetOrAdd(member.Contract, static contract => new StoredForm(contract));
 
     /// <summary>Also true for an enum.</summary>
     public static bool IsNumber(Type type) => Type.GetTypeCode(type) is >= TypeCode.SByte and <= TypeCode.Decimal;
@@ -62,6 +68,11 @@ internal sealed class StoredForm
     public IEnumerable<object> EnumValues() =>
         Enum.GetValuesAsUnderlyingType(_type).Cast<object>().Select(number => Enum.ToObject(_type, number));
 
+    /// <summary>True if another contract of the same type writes the same JSON.</summary>
+    public bool WritesLike(StoredForm other) => Samples().Any()
+        ? Samples().All(value => TryWrite(value) is { } own && other.TryWrite(value) is { } json && Scalars.Compare(own, json) == 0)
+        : _contract.Type != other._contract.Type || _contract.Converter.GetType() == other._contract.Converter.GetType();
+
     public JsonElement Write(object? value) => JsonSerializer.SerializeToElement(value, _contract);
 
     /// <summary>Null if the converter refuses the JSON.</summary>
@@ -70,6 +81,11 @@ internal sealed class StoredForm
     private static bool IsWrittenAs(object value, JsonElement json) => value is string text
         ? json.ValueKind == JsonValueKind.String && json.ValueEquals(text)
         : IsNumber(value.GetType()) && Scalars.Compare(NumberOf(value), json) == 0;
+
+    private static bool HasDateOf(object value, JsonElement json) => value is DateTime or DateTimeOffset
+        && json.ValueKind == JsonValueKind.String
+        && TimeSpellings.DateOf(json.GetString()!) is { } date
+        && Encoding.ASCII.GetString(date) == ((IFormattable)value).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     private JsonElement? TryWrite(object? value) => (JsonElement?)ClassSamples.OrNull<object>(() => Write(value));
 

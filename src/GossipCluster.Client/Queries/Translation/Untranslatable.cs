@@ -3,7 +3,9 @@ namespace GossipCluster.Client.Queries;
 /// <summary>The error for an expression whose result in the cluster could differ from that of LINQ.</summary>
 internal static class Untranslatable
 {
-    public const string ComputeIt = "Store the result in a property of the class, which can be a computed one, and use that.";
+    public const string ComputeIt =
+        "Nodes compute Trim, ToLower, Length, Count, Date, HasFlag, Contains, EndsWith and SearchText. "
+        + "Store any other result in a property of the class, and use that.";
 
     /// <summary>Returns the member, unless its getter reads the clock.</summary>
     public static DocumentMember IfTimeless(DocumentMember member) => member.Stored is { } stored && ClockReads.AreIn(stored)

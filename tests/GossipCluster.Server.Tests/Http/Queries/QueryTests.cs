@@ -230,7 +230,7 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
         Assert.Equal(
             """200 {"results":[{"key":"b"}]}""", await PostAsync("\uFEFF" + """{"index":"/v/lines/sku","eq":"42","values":false}"""));
         AssertRefused("/v/n of 'b' cannot be added", await QueryAsync($"{Both}&sum=/v/n"));
-        AssertRefused("\"index\":\"(/v/n,/v/at)\"", await QueryAsync("""where={"/v/n":1}&order=/v/at"""));
+        AssertRefused("\"index\":\"(/v/n,/v/at)\"", await QueryAsync("""where={"/v/n":1}&order=/v/at&budget=0"""));
 
         async Task<string> PostAsync(string body) => (await this.PostAsync($"{Bucket}/query", body)).ToString();
     }

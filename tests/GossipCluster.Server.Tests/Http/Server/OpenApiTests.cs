@@ -31,6 +31,7 @@ public sealed class OpenApiTests(MemoryNode node) : IClassFixture<MemoryNode>
                 "/types/{type} PUT", "/types/{type}/buckets GET",
                 "/types/{type}/buckets/{bucket}/batch POST",
                 "/types/{type}/buckets/{bucket}/datatypes POST", "/types/{type}/buckets/{bucket}/datatypes/{key} GET", "/types/{type}/buckets/{bucket}/datatypes/{key} POST",
+                "/types/{type}/buckets/{bucket}/deletions POST",
                 "/types/{type}/buckets/{bucket}/devices DELETE", "/types/{type}/buckets/{bucket}/devices GET",
                 "/types/{type}/buckets/{bucket}/devices POST",
                 "/types/{type}/buckets/{bucket}/documents/{key} DELETE", "/types/{type}/buckets/{bucket}/documents/{key} GET",
