@@ -61,4 +61,16 @@ public sealed class SchemaValueTests
         Assert.Equal($"0A{Convert.ToHexString(SchemaValue.Of(plain))[2..]}{flag}0104246B6579", Convert.ToHexString(value));
         Assert.Equal(type, SchemaValue.ReadType(type.Name, value));
     }
+
+    [Fact]
+    public void A_budget_of_scans_follows_the_indexes()
+    {
+        var indexed = BucketType.RedisAtomic with { Properties = BucketType.RedisAtomic.Properties with { Indexes = new(["$key"]) } };
+        var type = indexed with { Properties = indexed.Properties with { ScanBudget = 300 } };
+
+        var value = SchemaValue.Of(type);
+
+        Assert.Equal($"0B{Convert.ToHexString(SchemaValue.Of(indexed))[2..]}AC02", Convert.ToHexString(value));
+        Assert.Equal(type, SchemaValue.ReadType(type.Name, value));
+    }
 }

@@ -52,7 +52,9 @@ public sealed class DocumentCommandTests(OperatedCluster cluster)
         await RunAsync("""put tickets b t2 {"state":"open","hours":0.2}""");
         await RunAsync("""put tickets b t3 {"state":"done","hours":4}""");
 
-        var refusal = await RunAsync($"{open} --order desc(/hours)", ExitCode.Failed);
+        Assert.Equal("t1", await RunAsync($"{open} --order desc(/hours) --skip 1 --keys-only"));
+        Assert.Equal("\"done\" = 1\n\"open\" = 2", await RunAsync("query tickets b --group /state"));
+        var refusal = await RunAsync($"{open} --order desc(/hours) --budget 2", ExitCode.Failed);
         Assert.Contains("gossip types set tickets 'add_indexes=(/state,/hours)'", refusal, StringComparison.Ordinal);
         await RunAsync("types set tickets add_indexes=(/state,/hours) add_indexes=/hours remove_indexes=(/owner,desc(/hours))");
 

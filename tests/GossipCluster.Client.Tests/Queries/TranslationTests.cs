@@ -21,8 +21,8 @@ public sealed class TranslationTests
         var cultured = new HashSet<string>(StringComparer.InvariantCulture) { "a" };
         var other = new Item();
 
-        Refuses(x => x.Count > x.Price, "two members");
-        Refuses(x => x.Count + 1 == 2, "computed");
+        Refuses(x => x.Count == x.Code, "different forms");
+        Refuses(x => x.Count + 1 == 2, "in a property");
         Refuses(x => (int)x.Price == 2, "type Decimal");
         Refuses(x => (byte)x.Count == 2, "type Int32");
         Refuses(x => x.Hidden == 1, "not stored");
@@ -31,18 +31,28 @@ public sealed class TranslationTests
         Refuses(x => x.Length > TimeSpan.Zero, "does not sort");
         Refuses(x => x.Code > 9, "does not sort");
         Refuses(x => x.Fee == 1, "different texts");
-        Refuses(x => x.Name.Contains('a'), "StartsWith");
+        Refuses(x => x.Name.Contains('a', StringComparison.CurrentCulture), "OrdinalIgnoreCase");
         Refuses(x => x.Name.Equals("a", StringComparison.CurrentCultureIgnoreCase), "OrdinalIgnoreCase");
         Refuses(x => string.Compare(x.Name, "a", StringComparison.CurrentCulture) > 0, "CompareOrdinal");
         Refuses(x => cultured.Contains(x.Name), "OrdinalIgnoreCase");
         Refuses(x => Enumerable.Range(0, int.MaxValue).Contains(x.Count), "several queries");
-        Refuses(x => x.Parts.Count > 1, "computed");
+        Refuses(x => x.Parts.Count(part => part.Count == 1) > 1, "in a property");
         Refuses(x => x.Parts[0].Count == 1, "Any");
         Refuses(x => x.Parts.First(part => part.Count == 1).Name == "a", "no stored member");
         Refuses(x => x.Parts.Any(part => x.Count == 1), "Move the rest out");
         Refuses(x => x.Parts.Contains(other), "one by one");
         Refuses(x => x.Headers["a"] == "b", "comparer");
-        Refuses(x => x.Access.HasFlag(FileAccess.Read), "computed");
+        Refuses(x => x.Parts.Select(part => part.Name).Contains("a"), "into Any");
+    }
+
+    [Fact]
+    public void Computed_values_keep_their_spelling_because_the_names_of_indexes_have_it()
+    {
+        Assert.Contains("""{"/count":{"above":{"member":"/price"}}}""", Where(x => x.Count > x.Price), StringComparison.Ordinal);
+        Assert.Equal("""{"count(/parts)":{"above":1}}""", Where(x => x.Parts.Count > 1));
+        Assert.Equal("""{"lower(/name)":{"contains":"q"}}""", Where(x => x.Name.Contains('q', StringComparison.OrdinalIgnoreCase)));
+        Assert.Equal("""{"length(trim(/name))":9}""", Where(x => x.Name.Trim().Length == 9));
+        Assert.Equal("""{"words(/name)":{"prefix":"qe"}}""", Where(x => SearchText.Of(x.Name).Matches("QÉ")));
     }
 
     [Fact]

@@ -114,7 +114,8 @@ public sealed class SelectionTests : EndpointTest
             read.Only(Of<Job>(job => job.Assignee == "ann"), Of<Pay>(pay => pay.Assignee == "ann")),
             "await documents.AddIndexAsync(DocumentIndex.On<Pay>(pay => pay.Assignee));");
         await AssertUnavailableAsync(read.Where<Unmarked>(one => one.Assignee == "ann"), "Give Unmarked a [KeyPrefix]");
-        await AssertUnavailableAsync(read.Where<Job>(job => job.Assignee!.EndsWith("nn")), "There is no search inside a text");
+        await AssertUnavailableAsync(read.Where<Job>(job => job.Assignee!.EndsWith("nn")), "No index can narrow the selection of Job");
+        await AssertUnavailableAsync(read.Where<Job>(job => job.Assignee!.PadLeft(3) == "ann"), "It is no stored member");
         await AssertUnavailableAsync(read.Only(OfKey(new string('k', 70_000))), "more than 65536 bytes");
         await AssertUnavailableAsync(
             read.Where<Job>(job => names.Contains(job.Assignee) && ranks.Contains(job.Rank)), "more than 1000 values");

@@ -37,6 +37,22 @@ public sealed class DeviceQueryTests : DeviceTest
     }
 
     [Fact]
+    public async Task A_device_deletes_its_results_and_follows_the_delete_of_its_bucket()
+    {
+        foreach (var (count, key) in ((string[])["a", "b", "c"]).Index()) await StoreAsync(key, Invariant($$"""{"count":{{count}}}"""));
+        var shop = await StartSyncedAsync();
+        await shop.CreateAsync("d", new Totals(5), Cancel);
+
+        Assert.Equal(2, await shop.Query<Totals>().Where(one => one.Count >= 2).DeleteAsync(Cancel));
+        await shop.SyncAsync(Cancel);
+        Assert.Equal(2, await Cluster.DeleteBucketAsync("shop", Cancel));
+        await shop.SyncAsync(Cancel);
+
+        Assert.Equal(0, await shop.Query<Totals>().CountAsync(Cancel));
+        Assert.Equal((ResetCause.None, 0), (shop.Status.Reset, shop.Status.FailedCount));
+    }
+
+    [Fact]
     public async Task A_query_reads_few_entries_and_only_the_documents_that_it_returns()
     {
         Store(Enumerable.Range(0, 2_000).Select(i => Invariant($$"""{"day":{{i % 2}},"total":{{i}},"note":"n{{i % 100}}"}""")));

@@ -19,9 +19,9 @@ public sealed partial class TutorialTests : IDisposable
         }
         """;
 
-    // What the reader does in the first terminal.
+    // What the reader does in the first terminal. The node does not get its default port, which another test can have.
     private const string StartOneInstance = """
-        dotnet Repairs.dll --urls http://127.0.0.1:5000 > n0.log &
+        dotnet Repairs.dll --urls http://127.0.0.1:5000 --GossipCluster:Remote=127.0.0.1:4050 > n0.log &
         curl -q -sS --noproxy '*' --fail --retry 120 --retry-delay 1 --retry-connrefused http://127.0.0.1:5000/health || exit
         """;
 
@@ -142,7 +142,7 @@ public sealed partial class TutorialTests : IDisposable
         NodeFailures.AssertNoneIn(log);
     }
 
-    /// <summary>Replaces the ports 5000 to 5003 and 4051 to 4053. Their last digit can be the argument of a shell function.</summary>
+    /// <summary>Replaces the ports 5000 to 5003 and 4050 to 4053. Their last digit can be the argument of a shell function.</summary>
     private string WithOwnPorts(string text) => UsualPort().Replace(text, match =>
     {
         var first = _ports.First + (match.Groups["kind"].Value == "500" ? 0 : 4);
