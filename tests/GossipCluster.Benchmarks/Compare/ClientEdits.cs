@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Reflection;
 using System.Runtime.Loader;
 using GossipCluster.Client;
@@ -24,7 +25,12 @@ internal static class ClientEdits
     public static Func<string, CancellationToken, Task> OfIncrement(Uri[] nodes, string? token)
     {
         var documents = DocumentsOf(nodes, token);
-        return (key, cancel) => documents.IncrementAsync<Order>("edits", key, order => order.Views, cancel: cancel);
+        var created = new ConcurrentDictionary<string, Lazy<Task>>();
+        return async (key, cancel) =>
+        {
+            await created.GetOrAdd(key, _ => new(() => documents.PutAsync("edits", key, new Order()))).Value;
+            await documents.IncrementAsync<Order>("edits", key, order => order.Views, cancel: cancel);
+        };
     }
 
     private static DocumentType DocumentsOf(Uri[] nodes, string? token)
