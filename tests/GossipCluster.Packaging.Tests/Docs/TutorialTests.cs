@@ -19,7 +19,7 @@ public sealed partial class TutorialTests : IDisposable
         }
         """;
 
-    // What the reader does in the first terminal. The node does not get its default port, which another test can have.
+    // Starts the node, as the reader does in the first terminal. It gets its own port, because another test can use the default.
     private const string StartOneInstance = """
         dotnet Repairs.dll --urls http://127.0.0.1:5000 --GossipCluster:Remote=127.0.0.1:4050 > n0.log &
         curl -q -sS --noproxy '*' --fail --retry 120 --retry-delay 1 --retry-connrefused http://127.0.0.1:5000/health || exit
