@@ -175,7 +175,7 @@ public sealed class DocumentQuery<T>
         return new QueryPages<T>(first with { Skip = run.CanSkip ? skip : 0 }, run.FetchAsync, Parse)
         {
             Dropped = run.CanSkip ? 0 : skip,
-            RestOfScan = run.RestOfScanAsync,
+            RestOfScan = run.RestOfScan,
         };
     }
 

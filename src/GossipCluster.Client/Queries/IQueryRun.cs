@@ -15,7 +15,7 @@ internal interface IQueryRun
     Task<QueryPage<JsonElement>> FetchAsync(IndexQuery page, CancellationToken cancel);
 
     /// <inheritdoc cref="QueryPages{T}.RestOfScan"/>
-    IAsyncEnumerable<QueryPage<JsonElement>> RestOfScanAsync(string after, CancellationToken cancel) => throw new NotSupportedException();
+    Func<string, CancellationToken, IAsyncEnumerable<QueryPage<JsonElement>>>? RestOfScan => null;
 
     /// <summary>The sum or count for each stored value, among the results that also meet a condition.</summary>
     Task<List<StoredGroup>> GroupsAsync(Subject subject, Clause among, CancellationToken cancel);

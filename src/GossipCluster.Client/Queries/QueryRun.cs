@@ -36,6 +36,8 @@ internal sealed partial class QueryRun : IQueryRun
 
     public bool CanSkip => !_check.DoubtsAll;
 
+    public Func<string, CancellationToken, IAsyncEnumerable<QueryPage<JsonElement>>> RestOfScan => RestOfScanAsync;
+
     public async Task<QueryPage<JsonElement>> FetchAsync(IndexQuery page, CancellationToken cancel)
     {
         if (_search.Where.IsFalse) return new QueryPage<JsonElement>([], Next: null);
@@ -45,24 +47,6 @@ internal sealed partial class QueryRun : IQueryRun
         if (page.Skip > 0) request["skip"] = page.Skip;
         var answer = await SendAsync(request, page.After, cancel);
         return _check.Filter(answer.ToPage());
-    }
-
-    /// <summary>Scans once for many keys, and then asks for the documents with some of these keys that still match.</summary>
-    public async IAsyncEnumerable<QueryPage<JsonElement>> RestOfScanAsync(string after, [EnumeratorCancellation] CancellationToken cancel)
-    {
-        for (var next = after; next is not null;)
-        {
-            var request = QuerySyntax.RequestOf(_search);
-            var room = RequestBytesMax - request.ToJsonString().Length;
-            request["values"] = false;
-            request["limit"] = ScannedKeysMax;
-            var listed = await SendAsync(request, next, cancel);
-            next = listed.Next;
-            foreach (var keys in InParts(listed.Results.Select(result => Scalars.Of(QueryAnswer.KeyOf(result))), room))
-            {
-                await foreach (var page in PagesWithAsync(keys, cancel)) yield return page;
-            }
-        }
     }
 
     public async Task<List<StoredGroup>> GroupsAsync(Subject subject, Clause among, CancellationToken cancel)
@@ -102,6 +86,24 @@ internal sealed partial class QueryRun : IQueryRun
         }
         while (next is not null);
         return total;
+    }
+
+    /// <summary>Scans once for many keys, and then asks for the documents with some of these keys that still match.</summary>
+    private async IAsyncEnumerable<QueryPage<JsonElement>> RestOfScanAsync(string after, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        for (var next = after; next is not null;)
+        {
+            var request = QuerySyntax.RequestOf(_search);
+            var room = RequestBytesMax - request.ToJsonString().Length;
+            request["values"] = false;
+            request["limit"] = ScannedKeysMax;
+            var listed = await SendAsync(request, next, cancel);
+            next = listed.Next;
+            foreach (var keys in InParts(listed.Results.Select(result => Scalars.Of(QueryAnswer.KeyOf(result))), room))
+            {
+                await foreach (var page in PagesWithAsync(keys, cancel)) yield return page;
+            }
+        }
     }
 
     /// <summary>Each part has a key, and fits into a request together with the query. A condition can list 1,000 values.</summary>

@@ -27,6 +27,15 @@ internal sealed class PageMatches(Query query, IComparer<byte[]> order)
         }
     }
 
+    /// <summary>Moves the match with the same key, or removes it if there is no position. All others stay.</summary>
+    public void Replace(QueryMatch match, byte[]? position)
+    {
+        var (place, old) = _matches.Values.Index().First(one => one.Item.Match.Key == match.Key);
+        _matches.RemoveAt(place);
+        if (position is null) _bytes -= old.Bytes;
+        else _matches.Add(position, (match, old.Bytes));
+    }
+
     /// <summary>The matches up to and including a position; all of them for null.</summary>
     public QueryMatch[] UpTo(byte[]? end) =>
         [.. _matches.TakeWhile(one => end is null || order.Compare(one.Key, end) <= 0).Select(one => one.Value.Match)];

@@ -13,6 +13,7 @@ internal sealed class PageResults : SearchResults
 
     // A write can move a key to a later position between two searches.
     private readonly HashSet<Key> _seen = [];
+    private byte[]? _end;
 
     public PageResults(Query query, List<SearchSource> sources)
     {
@@ -32,7 +33,7 @@ internal sealed class PageResults : SearchResults
 
     public override void AddRead(FoundRow row, ReadOnlyMemory<byte> json, Total total)
     {
-        if (_query.After is null || _order.Compare(row.Position, _query.After) > 0) Add(row);
+        if (FollowsCursor(row.Position)) Add(row);
     }
 
     public override QueryReply.Page? TryFinish(bool isLate)
@@ -42,6 +43,18 @@ internal sealed class PageResults : SearchResults
         return isLate && open.TrueForAll(source => source.HasBegun) ? PageUpTo(open.Select(source => source.Reached!).Min(_order)) : null;
     }
 
+    /// <summary>Gives a match of the finished page its large value. The read can show another version than the search.</summary>
+    /// <param name="match">The key with the value that was read.</param>
+    /// <param name="position">The position of that value; null if it does not match. Outside the page, the match is left out.</param>
+    public QueryReply.Page Fill(QueryMatch match, byte[]? position)
+    {
+        var isAfterCursor = position is not null && FollowsCursor(position);
+        _matches.Replace(match, isAfterCursor ? position : null);
+        return PageUpTo(_end);
+    }
+
+    private bool FollowsCursor(byte[] position) => _query.After is null || _order.Compare(position, _query.After) > 0;
+
     private void Add(FoundRow row)
     {
         if (_seen.Add(row.Key)) _matches.Add(row.Position, QueryMatch.Of(row), row.Bytes);
@@ -50,5 +63,9 @@ internal sealed class PageResults : SearchResults
     private bool MayHaveMore(SearchSource source) =>
         !source.HasBegun || (source.Reached is { } reached && (_matches.End is not { } end || _order.Compare(reached, end) < 0));
 
-    private QueryReply.Page PageUpTo(byte[]? end) => new(_matches.UpTo(end), end is null ? null : QueryCursor.Of(_query, end));
+    private QueryReply.Page PageUpTo(byte[]? end)
+    {
+        _end = end;
+        return new QueryReply.Page(_matches.UpTo(end), end is null ? null : QueryCursor.Of(_query, end));
+    }
 }

@@ -25,8 +25,8 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
     private readonly Queue<(Key Key, int Bytes)> _named = [];
     private readonly List<Key> _reading = [];
 
-    // The positions of the matches whose values were too large to be sent in vain.
-    private readonly Dictionary<Key, byte[]> _large = [];
+    // The matches whose values were too large to be sent in vain.
+    private readonly HashSet<Key> _large = [];
     private List<SearchSource> _searching = [];
     private SearchResults? _results;
     private QueryReply.Page? _page;
@@ -37,7 +37,7 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
 
     public override QueryCost Cost => _cost;
 
-    private IEnumerable<Key> UnreadKeys => _page!.Matches.Select(match => match.Key).Where(_large.ContainsKey);
+    private IEnumerable<Key> UnreadKeys => _page!.Matches.Select(match => match.Key).Where(_large.Contains);
 
     public override QueryStep Next(TimeSpan elapsed)
     {
@@ -99,7 +99,7 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
             _failure ??= QueryFailures.Of(findings, plan);
             source.Note(findings);
             _results!.Add(findings);
-            foreach (var row in findings.Rows.Where(row => row.Bytes > row.Json.Length)) _large.TryAdd(row.Key, row.Position);
+            _large.UnionWith(findings.Rows.Where(row => row.Bytes > row.Json.Length).Select(row => row.Key));
         }
 
         if (plan.IsScan && results.Sum(findings => findings.Cost.Reads) > plan.Search.Budget) _failure = new QueryReply.OverBudget();
@@ -133,17 +133,10 @@ internal sealed class SurveyedSearch(Query query, QueryPlan plan) : QueryStrateg
         return new QueryStep.Read(_reading.ConvertAll(key => new ReadCommand(key, query.Quorum) { Timeout = left }));
     }
 
-    /// <summary>Gives a match of the page its large value. It leaves the page if a write has moved it since the search.</summary>
     private void Fill(Key key, ReadOnlyMemory<byte> json)
     {
-        _large.Remove(key, out var position);
-        var matches = _page!.Matches.ToList();
-        var place = matches.FindIndex(match => match.Key == key && match.Value is null);
-        if (place < 0) return;
-
-        if (position.AsSpan().SequenceEqual(plan.PositionOf(key.NameBytes, json))) matches[place] = new(key, new DocumentValue(json));
-        else matches.RemoveAt(place);
-        _page = _page with { Matches = matches };
+        _large.Remove(key);
+        _page = ((PageResults)_results!).Fill(new QueryMatch(key, new DocumentValue(json)), plan.PositionOf(key.NameBytes, json));
     }
 
     private void Place(Key key, ReadOnlyMemory<byte> json)

@@ -18,6 +18,10 @@ internal sealed record Migration(string Member, long To, string Prefix = "")
     public static long VersionOf(JsonObject document, string member)
     {
         var value = document[member] ?? document.FirstOrDefault(one => one.Key.Equals(member, StringComparison.OrdinalIgnoreCase)).Value;
-        return value is JsonValue && long.TryParse(value.ToString(), CultureInfo.InvariantCulture, out var version) ? version : 0;
+        return VersionIn(value);
     }
+
+    /// <summary>0 unless the value is an integer.</summary>
+    public static long VersionIn(JsonNode? value) =>
+        value is JsonValue && long.TryParse(value.ToString(), CultureInfo.InvariantCulture, out var version) ? version : 0;
 }

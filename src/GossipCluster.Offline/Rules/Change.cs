@@ -58,7 +58,8 @@ internal sealed record Change(
     /// <summary>The lines that must have taken effect before it: see <see cref="Conflicts.Remainders"/>.</summary>
     public IReadOnlyList<ulong>? Awaits { get; init; }
 
-    /// <summary>The versions of the documents that it was made on, unless they were 0. Only migrated members are listed.</summary>
+    /// <summary>The versions of the documents that it was made on, unless they were 0.</summary>
+    /// <remarks>Only migrated members are listed, until a document <see cref="LeavingDocuments">leaves the device</see>.</remarks>
     public IReadOnlyList<DocumentVersion>? Versions { get; init; }
 
     /// <summary>The <see cref="BucketState.Age"/> at which it became <see cref="ChangeState.Resolved"/>.</summary>

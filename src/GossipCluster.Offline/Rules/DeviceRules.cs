@@ -34,6 +34,9 @@ internal sealed record DeviceRules
     /// <summary>Otherwise a restored cluster gets a kept change in the form from before a migration.</summary>
     public bool KeepsVersions { get; init; } = true;
 
+    /// <summary>Otherwise a kept change has no version if its document leaves the device before the first migration.</summary>
+    public bool KeepsVersionsOfGoneDocuments { get; init; } = true;
+
     /// <summary>Otherwise a handler mixes the forms from before and after a migration.</summary>
     public bool RepeatsOnlyOnSameVersion { get; init; } = true;
 

@@ -1,5 +1,6 @@
 using GossipCluster.Json.Devices.Replies;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules.Migrations;
 
 namespace GossipCluster.Offline.Rules;
 
@@ -43,6 +44,7 @@ internal sealed class Download(StoredBucket stored, RangeComparison comparison, 
             SaveOverwritten(new ExpectedDocuments(stored, contained), isSettled, now);
         foreach (var change in contained) Strike(change, isSettled);
         _identities.NameInWaiting(write);
+        if (stored.Rules.KeepsVersionsOfGoneDocuments) new LeavingDocuments(stored, write).NoteVersions();
         if (!stored.Rules.KeepsChangesOfGoneDocuments) DropChangesOfGoneDocuments();
     }
 

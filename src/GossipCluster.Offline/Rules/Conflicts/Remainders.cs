@@ -25,14 +25,21 @@ internal sealed class Remainders(StoredBucket stored, bool hasResult)
     private static Step StepOf(IGrouping<Step, LeftPart> parts) =>
         Step.Edit(parts.Key.Key, EditStep.JsonOf(parts.Select(one => one.Part))) with { Fallback = Fallback.Wait, Class = parts.Key.Class };
 
+    /// <summary>Two copies of the file derive the same id, so their repeats count once.</summary>
+    /// <remarks>Each attempt of a change can leave a remainder, even with equal steps. So the id covers the keys and all lines.</remarks>
+    private static ulong IdOf(Change whole, Step[] steps)
+    {
+        var ofLines = whole.Lines().Aggregate(0UL, (id, line) => ChangeIds.Mix(id ^ line, string.Empty));
+        return steps.Aggregate(ofLines, (id, step) => ChangeIds.Mix(ChangeIds.Mix(id, step.Key), step.Json!));
+    }
+
     private Change RemainderOf(IEnumerable<LeftPart> parts)
     {
         var whole = stored.Outbox.Failed[parts.First().Write.Change.Id];
         Step[] steps = [.. parts.GroupBy(part => part.Write.Step).Select(StepOf)];
         var keys = steps.Select(step => step.Key).ToHashSet(StringComparer.Ordinal);
 
-        // Two copies of the file derive the same id, so their repeats count once.
-        var id = ChangeIds.Mix(whole.FirstOfLine().Id, string.Concat(steps.Select(step => step.Json)));
+        var id = IdOf(whole, steps);
         var rest = new Change(Id: 0, whole.Run, whole.Start, whole.Number, whole.MadeAt, steps, Follows: [])
         {
             State = ChangeState.Refused,

@@ -5,7 +5,11 @@ using GossipCluster.Offline.Protocol;
 namespace GossipCluster.Offline.Rules.Migrations;
 
 /// <summary>The version of a document on which a change was made. The names of its members are part of the file's format.</summary>
-internal sealed record DocumentVersion(string Key, string Member, long Version);
+internal sealed record DocumentVersion(string Key, string Member, long Version)
+{
+    /// <summary>A class reads the name of a member in any case.</summary>
+    public bool Is(string key, string member) => Key == key && Member.Equals(member, StringComparison.OrdinalIgnoreCase);
+}
 
 /// <summary>Keeps each change on its side of the bucket's migrations.</summary>
 internal sealed class ChangeVersions(StoredBucket stored)
@@ -54,7 +58,7 @@ internal sealed class ChangeVersions(StoredBucket stored)
     }
 
     private static long VersionOf(Change change, string key, string member) =>
-        change.Versions?.FirstOrDefault(noted => noted.Key == key && noted.Member == member)?.Version ?? 0;
+        change.Versions?.FirstOrDefault(noted => noted.Is(key, member))?.Version ?? 0;
 
     /// <summary>Returns the same instance if all those versions are 0.</summary>
     private static Change Noted(Change change, IEnumerable<Migration> migrations, Func<string, JsonObject?> startOf)
@@ -96,7 +100,7 @@ internal sealed class ChangeVersions(StoredBucket stored)
         foreach (var kept in stored.Kept.From(0))
         {
             var noted = NotedLate(kept, added, Confirmed);
-            if (!ReferenceEquals(noted, kept)) write.Kept[kept.Id] = stored.Kept.Corrected(noted);
+            if (!ReferenceEquals(noted, kept)) stored.Kept.Correct(noted, write);
         }
 
         JsonObject? Confirmed(string key)

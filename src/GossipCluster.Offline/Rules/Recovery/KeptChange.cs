@@ -1,5 +1,6 @@
 using System.Text;
 using GossipCluster.Offline.Protocol;
+using GossipCluster.Offline.Rules.Migrations;
 
 namespace GossipCluster.Offline.Rules.Recovery;
 
@@ -11,10 +12,12 @@ internal sealed record KeptChange(TimeSpan Age, long Bytes, Change? Change)
 {
     private const int RowBytes = 250;
     private const int StepBytes = 100;
+    private const int VersionBytes = 40;
 
     public bool IsResent => Change?.State == ChangeState.Waiting;
 
-    public static KeptChange Of(Change change, TimeSpan age) => new(age, RowBytes + change.Steps.Sum(BytesOf), change);
+    public static KeptChange Of(Change change, TimeSpan age) =>
+        new(age, RowBytes + change.Steps.Sum(BytesOf) + (change.Versions?.Sum(BytesOf) ?? 0), change);
 
     public static Change Applied(Change change) =>
         change with { State = ChangeState.Applied, Refusal = null, Starts = null, Behind = null, IsParked = false };
@@ -36,6 +39,8 @@ internal sealed record KeptChange(TimeSpan Age, long Bytes, Change? Change)
     public static bool IsRefusal(Change change) => change.Steps.Count == 0;
 
     private static long BytesOf(Step step) => StepBytes + (2 * BytesOf(step.Key)) + BytesOf(step.Json) + BytesOf(step.Fallback?.Json);
+
+    private static long BytesOf(DocumentVersion version) => VersionBytes + BytesOf(version.Key) + BytesOf(version.Member);
 
     private static long BytesOf(string? text) => Encoding.UTF8.GetByteCount(text.AsSpan());
 }

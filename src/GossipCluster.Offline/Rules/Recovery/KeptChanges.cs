@@ -7,6 +7,9 @@ internal sealed class KeptChanges(IBucketFile file, DeviceRules rules)
     private readonly SortedDictionary<long, Change> _resent = [];
     private long _bytes;
 
+    // The documents of each change. They are loaded when a document first leaves the device.
+    private Dictionary<long, string[]>? _keys;
+
     public IReadOnlyCollection<long> Ids => _sizes.Keys;
 
     /// <summary>The changes that are sent again. They are not shown, because the confirmed documents still contain them.</summary>
@@ -21,15 +24,29 @@ internal sealed class KeptChanges(IBucketFile file, DeviceRules rules)
     public Change? After(BucketWrite write, long id) =>
         write.Kept.TryGetValue(id, out var written) ? written?.Change : file.KeptChanges(id, id).SingleOrDefault();
 
-    /// <summary>A kept change with other content, and the same age.</summary>
-    public KeptChange Corrected(Change change) => KeptChange.Of(change, _sizes[change.Id].Age);
+    /// <summary>The kept changes that work on one of these documents, as they will be after a write.</summary>
+    public List<Change> On(HashSet<string> keys, BucketWrite write)
+    {
+        _keys ??= From(0).ToDictionary(change => change.Id, change => change.Keys().ToArray());
+        var ids = _keys.Where(row => Array.Exists(row.Value, keys.Contains)).Select(row => row.Key).Union(write.Kept.Keys);
+        return [.. ids.Select(id => After(write, id)).OfType<Change>().Where(change => keys.Overlaps(change.Keys()))];
+    }
+
+    /// <summary>Gives a kept change other content. Its age stays.</summary>
+    public void Correct(Change change, BucketWrite write)
+    {
+        var age = write.Kept.GetValueOrDefault(change.Id)?.Age ?? _sizes[change.Id].Age;
+        write.Kept[change.Id] = KeptChange.Of(change, age);
+    }
 
     public void Store(long id, KeptChange? kept)
     {
         if (_sizes.Remove(id, out var old)) _bytes -= old.Bytes;
         if (_resent.Remove(id, out var sent) && !KeptChange.IsRefusal(sent)) LostCount--;
+        _keys?.Remove(id);
         if (kept is null) return;
 
+        _keys?.Add(id, [.. kept.Change!.Keys()]);
         _sizes.Add(id, (kept.Age, kept.Bytes));
         _bytes += kept.Bytes;
         if (!kept.IsResent) return;

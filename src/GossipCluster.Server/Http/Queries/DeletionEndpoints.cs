@@ -1,12 +1,10 @@
 using GossipCluster.Actors.Store;
-using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Documents.Shards;
 using GossipCluster.Node.Http.Data;
 using GossipCluster.Node.Http.Messages;
 using GossipCluster.Node.Http.Server;
-using GossipCluster.Node.Security;
 
 namespace GossipCluster.Node.Http.Queries;
 
@@ -104,9 +102,6 @@ internal sealed class DeletionEndpoints(StoreGateway gateway, BucketQueries quer
     private async Task<Refusal?> DeleteMatchesAsync(
         HttpContext http, QueryParameters given, Query query, BucketType type, KeyDeleter deleter, long limit)
     {
-        // The number of deleted keys tells something about their values.
-        if (AccessRequirement.MissingOf((Caller)http.User, Access.Read, type.Name, query.Bucket.Bucket) is { } missing)
-            return AccessRequirement.Refuse(missing);
         if (new QueryParser(given, type, gateway.Store.Schema).Complete(ref query) is { } badQuery) return badQuery;
         if (query.Plan!.MatchesAll) return TestsNothing;
 

@@ -21,7 +21,7 @@ internal sealed class ClientQuery(Simulation world, SimNode at, Query query, Act
     /// <summary>What the reads of candidates have shown.</summary>
     public Dictionary<Key, DataValue?> Read { get; } = [];
 
-    /// <summary>The keys that were read only for their large values. Their positions come from the search.</summary>
+    /// <summary>The keys that were read only for their large values.</summary>
     public HashSet<Key> ReadAfterSearch { get; } = [];
 
     public void Advance()

@@ -12,6 +12,10 @@ public sealed class ScanTests
         countDefault: 100, [Promise.Converges, Promise.IndexesEqualScans, ScreenCheck.PagesEqualScans, ScreenCheck.TotalsEqualScans],
         (seed, trace) => new ScreenRun(seed, trace: trace, isFree: true));
 
+    /// <summary>The node that has found a large value dies, and the read of that value shows an older version on the same page.</summary>
+    [Fact]
+    public void A_large_value_takes_the_place_that_its_read_shows() => new ScreenRun(3_003_649, isFree: true).Run();
+
     [Slow]
     [Fact]
     public void Scans_of_an_atomic_bucket_show_one_moment() => Seeds.Run(

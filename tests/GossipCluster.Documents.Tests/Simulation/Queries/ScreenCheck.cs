@@ -68,7 +68,7 @@ internal sealed class ScreenCheck(Simulation world, SimNode at, Screen screen, Q
     }
 
     private bool IsUncertain(Key key, ClientQuery client, QueryReply.Page page) =>
-        (!client.Read.ContainsKey(key) || client.ReadAfterSearch.Contains(key)) && _views.IsUncertain(key, page.IsPartial);
+        !client.Read.ContainsKey(key) && _views.IsUncertain(key, page.IsPartial);
 
     /// <summary>The values with which a key may count on this page, and null if it may be left out.</summary>
     private IEnumerable<DataValue?> RowsOf(Key key, ClientQuery client, QueryReply.Page page)

@@ -14,6 +14,9 @@ public enum CrewMutant
     /// <summary>A device notes the versions of its waiting changes, but not of its kept ones.</summary>
     KeptWithoutVersions,
 
+    /// <summary>A device forgets the version of a document that leaves it before the first migration.</summary>
+    VersionLeavesWithDocument,
+
     /// <summary>A failed change is repeated on a document that was migrated since.</summary>
     RepeatsAcrossVersions,
 

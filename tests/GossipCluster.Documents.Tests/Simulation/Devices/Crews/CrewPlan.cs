@@ -27,6 +27,7 @@ internal sealed record CrewPlan(CrewMutant Mutant, bool HasConflicts, bool HasRe
     {
         NamesVersions = Mutant != CrewMutant.NoVersions,
         KeepsVersions = Mutant != CrewMutant.KeptWithoutVersions,
+        KeepsVersionsOfGoneDocuments = Mutant != CrewMutant.VersionLeavesWithDocument,
         RepeatsOnlyOnSameVersion = Mutant != CrewMutant.RepeatsAcrossVersions,
         NamesAllReplaced = Mutant != CrewMutant.OnlyFirstNamed,
         KeepsResolvedChanges = Mutant != CrewMutant.ResolvedDropped,

@@ -11,6 +11,7 @@ public sealed class CrewTests
         [CrewMutant.NoVersions] = (RightForm, 0),
         [CrewMutant.UploadBeforeMigrations] = (RightForm, 0),
         [CrewMutant.KeptWithoutVersions] = (KnowsVersion, 28),
+        [CrewMutant.VersionLeavesWithDocument] = (KnowsVersion, 0),
         [CrewMutant.RepeatsAcrossVersions] = (RightForm, 0),
         [CrewMutant.OnlyFirstNamed] = (CountsOnce, 185),
         [CrewMutant.ResolutionsForgotten] = (CountsOnce, 4),
@@ -30,6 +31,10 @@ public sealed class CrewTests
     [InlineData(1_015_489)]
     [InlineData(1_018_368)]
     public void A_change_and_its_parts_count_once(int seed) => new CrewRun(seed).Run();
+
+    /// <summary>Two attempts of one change leave equal steps on two documents, and the office resolves only the first remainder.</summary>
+    [Fact]
+    public void Remainders_with_equal_steps_stay_apart() => new CrewRun(2_038_298).Run();
 
     [Theory]
     [MemberData(nameof(Mutants))]

@@ -20,9 +20,6 @@ internal sealed class Laptop
     private readonly MemoryBucketFile _file = new();
     private readonly List<Entry> _entries = [];
     private readonly HashSet<Entry> _givenUp = [];
-
-    // For each job that has left the laptop before it knew of a migration, the last change until then. Its version is unknown.
-    private readonly Dictionary<string, long> _unversionedUpTo = new(StringComparer.Ordinal);
     private readonly Depot _depot;
     private readonly Random _random;
     private readonly CrewPlan _plan;
@@ -110,15 +107,12 @@ internal sealed class Laptop
     public void Receive(SyncRequest request, DeviceReply reply)
     {
         var resolvedCount = Copy.Stored.Outbox.Resolved.Count;
-        foreach (var key in WorkOrder.Keys.Where(key => Copy.State.Migrations is null && !Copy.Exists(key)))
-            _unversionedUpTo[key] = Copy.LastId;
-
         var received = Copy.Receive(request, Translation.ToDevice(reply, request.Version) with { TakesReports = true }, Now);
         World.Reach(Reopened, Copy.Stored.Outbox.Resolved.Count < resolvedCount);
         foreach (var failed in received.Failed) World.Trace($"change {failed.Id} of {User} fails: {failed.Refusal?.Error}");
 
         foreach (var failed in received.Failed.Where(change => change.Keys().All(key => HasUnitOfJob(change, key))))
-            CheckVersion(failed);
+            World.Require(KnowsVersion, Copy.Stored.Versions.MayRepeat(failed), $"change {failed.Id} of {User}");
 
         var migrated = Copy.Failed.Where(change => change.Refusal?.Error == Refusal.Migrated).ToList();
         var lastId = Copy.LastId;
@@ -145,14 +139,6 @@ internal sealed class Laptop
 
         if (_plan is { HasConflicts: false, HasRestores: false })
             World.Require(FailuresHaveCause, Copy.FailedCount == 0, $"{User} has {Copy.Failed.FirstOrDefault()?.Refusal}");
-    }
-
-    private void CheckVersion(Change failed)
-    {
-        var mayRepeat = Copy.Stored.Versions.MayRepeat(failed);
-        var isUnknown = failed.Keys().Any(key => failed.Id <= _unversionedUpTo.GetValueOrDefault(key));
-        if (!World.Checks.Excuses(KnowsVersion, !mayRepeat && isUnknown))
-            World.Require(KnowsVersion, mayRepeat, $"change {failed.Id} of {User}");
     }
 
     private bool HasUnitOfJob(Change change, string key)
