@@ -7,7 +7,7 @@ namespace GossipCluster.Core.Shards.Consensus;
 /// <summary>An attempt of a decision has an unknown outcome, and the next one is due.</summary>
 internal sealed record AttemptLost(RunningDecision Request) : ShardEffect;
 
-/// <summary>Says when the client's node repeats a request that decides. See docs/deciding.md#repeats.</summary>
+/// <summary>Says when the client's node repeats a request that decides. See docs/deciding.md#retries.</summary>
 internal static class Attempts
 {
     /// <summary>The time between two attempts while a proposer is busy or being replaced.</summary>
