@@ -11,7 +11,7 @@ public sealed class CrewTests
         [CrewMutant.NoVersions] = (RightForm, 0),
         [CrewMutant.UploadBeforeMigrations] = (RightForm, 0),
         [CrewMutant.KeptWithoutVersions] = (KnowsVersion, 28),
-        [CrewMutant.VersionLeavesWithDocument] = (KnowsVersion, 0),
+        [CrewMutant.VersionLeavesWithDocument] = (KnowsVersion, 1528),
         [CrewMutant.RepeatsAcrossVersions] = (RightForm, 0),
         [CrewMutant.OnlyFirstNamed] = (CountsOnce, 185),
         [CrewMutant.ResolutionsForgotten] = (CountsOnce, 4),
