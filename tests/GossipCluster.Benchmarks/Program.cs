@@ -27,11 +27,18 @@ using GossipCluster.Benchmarks.Offline;
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- devices --help            time until waiting devices see a change
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- selections --help         devices that each have a part of one bucket
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-postgres --help    documents and queries beside PostgreSQL
+// dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-marten --help      the .NET client beside Marten
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- beside-valkey --help      consumer groups, bitmaps and places
 // dotnet run -c Release --project tests/GossipCluster.Benchmarks -- scans FOLDER              queries without an index, beside PostgreSQL
 if (args is ["scans", var published])
 {
     await GossipCluster.Benchmarks.BesidePostgres.ScanBenchmark.RunAsync(published);
+    return;
+}
+
+if (args is ["beside-marten", .. var besideMarten])
+{
+    Environment.ExitCode = await GossipCluster.Benchmarks.BesideMarten.MartenBenchmark.RunAsync(besideMarten);
     return;
 }
 

@@ -65,7 +65,7 @@ internal static class PostgresBenchmark
         await Task.Delay(Timeout.Infinite, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static Option<int> Number(string name, string description, int standard, int least = 1)
+    public static Option<int> Number(string name, string description, int standard, int least = 1)
     {
         var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => standard };
         option.Validators.Add(given =>
