@@ -20,14 +20,19 @@ public sealed partial class GossipClusterClient
         string bucketType, string bucket, string query, QueryOptions? options = null, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(query);
-        var path = $"{new DataKey(bucketType, bucket, Key: null).BucketPath}/query{options?.Query()}";
+        using var document = await SearchAsync(new DataKey(bucketType, bucket, Key: null), query, options, cancel);
+        return document.RootElement.Clone();
+    }
+
+    /// <summary>The answer lies in pooled memory. A copy of it would be larger than the objects that are read from it.</summary>
+    internal async Task<JsonDocument> SearchAsync(DataKey bucket, string query, QueryOptions? options, CancellationToken cancel)
+    {
+        var path = $"{bucket.BucketPath}/query{options?.Query()}";
         using var response = await SendAsync(HttpMethod.Post, path, query, context: null, repeatable: true, cancel, onlyReads: true);
         if (response.StatusCode == HttpStatusCode.MethodNotAllowed)
             throw NotDone(response, new Problem(Problem.OlderNodes, "A query with conditions needs version 0.6 on all nodes."));
         await ThrowUnlessDoneAsync(response, cancel);
-
-        using var document = await ParseAsync(response, cancel);
-        return document.RootElement.Clone();
+        return await ParseAsync(response, cancel);
     }
 
     /// <inheritdoc/>

@@ -53,6 +53,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
 
     private readonly Connections _connections;
     private readonly NodeRotation _nodes;
+    private readonly RouteHints? _hints;
     private readonly ServerClock _clock;
     private readonly TimeSpan _requestTimeout;
 
@@ -72,6 +73,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         _clock = new ServerClock(options.Clock);
         _requestTimeout = options.RequestTimeout;
         _connections = new Connections(options);
+        _hints = options.Nodes.Count > 1 ? new RouteHints() : null;
         _nodes = new NodeRotation([.. options.Nodes.Select(node => node.GetLeftPart(UriPartial.Path).TrimEnd('/'))], StatusAsync, TimeProvider.System);
     }
 
@@ -248,13 +250,14 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
             if (wait > TimeSpan.Zero) deadline.CancelAfter(timeLimit);
 
             var repeats = _nodes.Count == 1 ? tried.Count : 0;
-            var node = _nodes.Next(repeats > 0 ? [] : tried);
+            var node = _nodes.Next(repeats > 0 ? [] : tried, _hints?.For(pathAndQuery, onlyReads) ?? 0);
             tried.Add(node);
             var isLast = tried.Count == attempts;
             var mayWait = !failures.HasAnswer && (isLast || node.SeemsSlow);
             var http = _connections.For(mayWait, isRepeat: repeats > 0);
             using var content = method == HttpMethod.Get ? null : new RequestBody(body ?? string.Empty);
             using var request = new HttpRequestMessage(method, new Uri(node.Address + pathAndQuery, PathAsItIs)) { Content = content };
+            if (_hints is not null) request.Headers.TryAddWithoutValidation(RouteHints.Header, "?1");
             if (context is not null) request.Headers.Add(ContextHeader, context);
             if (id is not null) request.Headers.Add(IdempotencyHeader, id.ToString());
             if (conditions is not null) AddConditions(request.Headers, conditions);
@@ -266,6 +269,7 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
                 if (repeats > 1) await Task.Delay(RetryStep * (repeats - 1), deadline.Token);
                 var response = await SendAsync(http, node, request, completion, deadline.Token, wait);
                 if (!mayWait) node.Timeouts = 0;
+                NoteRoute(node, pathAndQuery, response);
                 var isNewTime = _clock.Note(response.Headers.Date);
                 if (isOwnId && id is not null && !mayBeDone && await IsTooOldAsync(response, deadline.Token))
                 {
@@ -303,6 +307,12 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         }
     }
 
+    private void NoteRoute(NodeRotation.Node node, string pathAndQuery, HttpResponseMessage response)
+    {
+        if (_hints?.Note(pathAndQuery, response) is > 0 and var tag) node.Tag = tag;
+        if (response.StatusCode is >= HttpStatusCode.InternalServerError or HttpStatusCode.TooManyRequests) _nodes.StopPreferring(node);
+    }
+
     private static void AddConditions(HttpRequestHeaders headers, WriteOptions options)
     {
         if (options.IfMatch is { } tag and not AbsentTag)
@@ -338,7 +348,9 @@ public sealed partial class GossipClusterClient : IGossipCluster, IDisposable
         TimeSpan wait = default)
     {
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, node.Hanging.Token);
-        var answer = http.SendAsync(request, completion, either.Token);
+        var answer = completion == HttpCompletionOption.ResponseContentRead
+            ? PooledBody.SendAsync(http, request, either.Token)
+            : http.SendAsync(request, completion, either.Token);
         while (true)
         {
             try

@@ -24,6 +24,9 @@ internal sealed class NodeRotation(IReadOnlyList<string> addresses, Func<string,
     /// <summary>The pause between probes of a node that is out of rotation.</summary>
     public static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(1);
 
+    /// <summary>For how long a node gets only its usual share of requests, after it was slow or has failed.</summary>
+    public static readonly TimeSpan UnpreferredFor = TimeSpan.FromSeconds(10);
+
     private readonly Node[] _nodes = [.. addresses.Select(address => new Node { Address = address, Hanging = new CancellationTokenSource() })];
     private readonly CancellationTokenSource _disposed = new();
     private readonly Lock _lock = new();
@@ -34,13 +37,17 @@ internal sealed class NodeRotation(IReadOnlyList<string> addresses, Func<string,
 
     /// <summary>Chooses the node for a request.</summary>
     /// <param name="tried">The nodes on which this request has failed; fewer than all nodes.</param>
-    public Node Next(IReadOnlyCollection<Node> tried)
+    /// <param name="preferred">The <see cref="Node.Tag"/> of the best node for the first attempt; 0 for none.</param>
+    public Node Next(IReadOnlyCollection<Node> tried, uint preferred = 0)
     {
-        var untried = Array.FindAll(_nodes, node => !tried.Contains(node));
-        var serving = Array.FindAll(untried, node => node.IsInRotation);
-        var choice = serving.Length > 0 ? serving : untried;
-        return choice[(uint)Interlocked.Increment(ref _turn) % choice.Length];
+        if (tried.Count == 0 && FindPreferred(preferred) is { } best) return best;
+        if (tried.Count == 0 && Array.TrueForAll(_nodes, node => node.IsInRotation)) return InTurn(_nodes);
+
+        return NextUntried(tried);
     }
+
+    /// <summary>A node that is slow, full or limits its clients must not get more than its share of requests.</summary>
+    public void StopPreferring(Node node) => node.TroubleAt = clock.GetTimestamp();
 
     /// <summary>Takes a node out of rotation until a probe finds it ready.</summary>
     public void Failed(Node node)
@@ -54,6 +61,8 @@ internal sealed class NodeRotation(IReadOnlyList<string> addresses, Func<string,
     {
         // A single node gets all requests, whatever a probe would find.
         if (Count == 1) return;
+
+        StopPreferring(node);
         lock (_lock)
         {
             if (node.IsProbed) return;
@@ -66,6 +75,26 @@ internal sealed class NodeRotation(IReadOnlyList<string> addresses, Func<string,
 
     /// <inheritdoc/>
     public void Dispose() => _disposed.Cancel();
+
+    private Node NextUntried(IReadOnlyCollection<Node> tried)
+    {
+        var untried = Array.FindAll(_nodes, node => !tried.Contains(node));
+        var serving = Array.FindAll(untried, node => node.IsInRotation);
+        return InTurn(serving.Length > 0 ? serving : untried);
+    }
+
+    private Node InTurn(Node[] choice) => choice[(uint)Interlocked.Increment(ref _turn) % choice.Length];
+
+    private Node? FindPreferred(uint tag)
+    {
+        foreach (var node in tag == 0 ? [] : _nodes)
+        {
+            var isCalm = node.TroubleAt == 0 || clock.GetElapsedTime(node.TroubleAt) >= UnpreferredFor;
+            if (node.Tag == tag && node.IsInRotation && isCalm) return node;
+        }
+
+        return null;
+    }
 
     private async Task ProbeAsync(Node node)
     {
@@ -128,6 +157,12 @@ internal sealed class NodeRotation(IReadOnlyList<string> addresses, Func<string,
 
         /// <summary>Whether a ping or probe of this node is running.</summary>
         public bool IsProbed { get; set; }
+
+        /// <summary>The name of the node in <see cref="RouteHints"/>, from its last answer; 0 if that is not known.</summary>
+        public uint Tag { get; set; }
+
+        /// <summary>The timestamp at which it was last slow or has failed; 0 for never.</summary>
+        public long TroubleAt { get; set; }
 
         /// <summary>How many attempts in a row have run out of time.</summary>
         public int Timeouts { get; set; }

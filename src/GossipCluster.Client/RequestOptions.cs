@@ -95,9 +95,16 @@ public sealed record WriteOptions
 internal static class QueryText
 {
     /// <summary>The parameters that have a value, as in <c>?a=b&amp;c=d</c>; empty if none has.</summary>
-    public static string Of(params IEnumerable<(string Name, object? Value)> parameters) => string.Concat(parameters
-        .Where(parameter => parameter.Value is not null)
-        .Select((parameter, index) => $"{(index == 0 ? '?' : '&')}{parameter.Name}={Uri.EscapeDataString(TextOf(parameter.Value!))}"));
+    public static string Of(params ReadOnlySpan<(string Name, object? Value)> parameters)
+    {
+        var text = string.Empty;
+        foreach (var (name, value) in parameters)
+        {
+            if (value is not null) text = $"{text}{(text.Length == 0 ? '?' : '&')}{name}={Uri.EscapeDataString(TextOf(value))}";
+        }
+
+        return text;
+    }
 
     /// <summary>A time to live in whole seconds, rounded up; 0 if the key does not expire.</summary>
     public static string SecondsOf(TimeSpan timeToLive) =>

@@ -19,6 +19,20 @@ public sealed class NodeRotationTests : IDisposable
     public void Requests_rotate_over_the_nodes() => Assert.Equal("abcabc", Turns(6));
 
     [Fact]
+    public void A_node_that_had_trouble_is_not_preferred_for_some_time()
+    {
+        var node = _rotation.Next([]);
+        node.Tag = 7;
+        Assert.Same(node, _rotation.Next([], preferred: 7));
+
+        _rotation.StopPreferring(node);
+        Assert.NotSame(node, _rotation.Next([], preferred: 7));
+
+        _clock.Advance(NodeRotation.UnpreferredFor);
+        Assert.Same(node, _rotation.Next([], preferred: 7));
+    }
+
+    [Fact]
     public void A_failed_request_goes_to_a_node_that_it_has_not_tried()
     {
         var (first, second) = (_rotation.Next([]), _rotation.Next([]));

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Shards;
 
@@ -38,6 +40,9 @@ public interface IStore
     /// <param name="read">Reads a key that may match, as the client would read it.</param>
     /// <param name="cancel">Ends the query before its next step.</param>
     Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel);
+
+    /// <summary>The node to which this one would forward a checked write of a key. It may be this node, or null if none is known.</summary>
+    NodeName? CoordinatorOf(Key key, int n) => null;
 
     /// <summary>Reads and changes bucket types and bucket properties.</summary>
     ISchema Schema { get; }

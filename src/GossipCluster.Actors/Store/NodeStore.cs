@@ -6,6 +6,8 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Queries;
 using GossipCluster.Actors.Shards;
+using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Queries;
@@ -128,6 +130,19 @@ public sealed class NodeStore : IStore
     /// <inheritdoc/>
     public Task<QueryReply> QueryAsync(Query query, Func<ReadCommand, ValueTask<ReadReply>> read, CancellationToken cancel) =>
         _queries.RunAsync(query, read, cancel);
+
+    /// <inheritdoc/>
+    public NodeName? CoordinatorOf(Key key, int n)
+    {
+        if (_shards.Current is not { TakesRequests: true, View: { } view } state) return null;
+
+        foreach (var primary in view.CoordinatorsOf(key, n))
+        {
+            if (primary == view.Self || state.Status.Reachable.Contains(primary.Text)) return primary;
+        }
+
+        return null;
+    }
 
     private async Task<ReadReply> DecideAsync(DecidedRead read) => DecidedRead.ReplyOf(await WriteAsync(read.ToDecision()));
 

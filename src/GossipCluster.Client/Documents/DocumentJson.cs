@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using GossipCluster.Client.Differences;
 
 namespace GossipCluster.Client;
 
@@ -137,6 +138,15 @@ internal sealed class DocumentJson
     public JsonObject WriteForEdit<T>(T document) => Write(document, ContractFor(document), string.Empty) as JsonObject
         ?? throw new ArgumentException($"This {typeof(T).Name} is not serialized as a JSON object.", nameof(document));
 
+    /// <summary>Like <see cref="WriteForEdit"/>. Most objects need no nodes for this.</summary>
+    public JsonElement WriteElement<T>(T document)
+    {
+        var contract = ContractFor(document);
+        var isPlain = document is not null && contract.Kind == JsonTypeInfoKind.Object && !PreservesReferences
+            && PlainObjects.IsPlain(document, contract, this);
+        return (isPlain ? JsonValues.TryWrite(document, contract) : null) ?? WriteForEdit(document).ToElement();
+    }
+
     /// <summary>Writes a part of a document. Errors name the <paramref name="pointer"/>.</summary>
     public JsonNode? Write(object? value, JsonTypeInfo contract, string pointer)
     {
@@ -144,7 +154,7 @@ internal sealed class DocumentJson
         try
         {
             var written = NodeOf(value, contract);
-            new WrittenObjects(this, pointer).Complete(value, written, contract);
+            if (!PlainObjects.IsPlain(value, contract, this)) new WrittenObjects(this, pointer).Complete(value, written, contract);
             return written;
         }
         catch (JsonException deep) when (deep.Path?.Split('.') is { Length: > CycleDepthMin } names)

@@ -16,7 +16,7 @@ internal sealed class TrackedObject<T>
     {
         _stored = stored.GetValueOrDefault();
         _json = json;
-        Value = json.Read<T>(stored ?? Write(initial!), place);
+        Value = json.Read<T>(stored ?? json.WriteElement(initial!), place);
         _before = SnapshotOf(Value);
         _before.Freeze();
     }
@@ -25,7 +25,6 @@ internal sealed class TrackedObject<T>
 
     public DocumentDifference DifferenceTo(T edited) => new(_stored, _before, SnapshotOf(edited));
 
-    private Snapshot SnapshotOf(T document) => new(Write(document), document, ClassShape.Of(_json, _json.ContractOf(typeof(T))));
-
-    private JsonElement Write(T document) => _json.WriteForEdit(document).ToElement();
+    private Snapshot SnapshotOf(T document) =>
+        new(_json.WriteElement(document), document, ClassShape.Of(_json, _json.ContractOf(typeof(T))));
 }

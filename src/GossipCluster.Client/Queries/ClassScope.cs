@@ -50,6 +50,8 @@ internal sealed class ClassScope(Type type, DocumentJson json)
         if (IsMarked) return;
 
         var stored = json.ClassOf(type);
+        if (HasMemberOf(stored, document)) return;
+
         var names = document.EnumerateObject().Select(member => member.Name).Where(IsTelling);
         if (!names.Any() || names.Any(name => stored.Find(name) is not null || name == _discriminator?.Name)) return;
         if (!stored.Members.Any(member => IsTelling(member.Name)) || stored.Contract.Properties.Any(one => one.IsExtensionData)) return;
@@ -57,7 +59,18 @@ internal sealed class ClassScope(Type type, DocumentJson json)
         throw new InvalidOperationException(
             $"The document {place} seems to be no {type.Name}, because it has none of its members. "
             + "Name the keys of that class with [KeyPrefix]. An empty prefix names all keys.");
+    }
 
-        static bool IsTelling(string name) => !name.Equals("id", StringComparison.OrdinalIgnoreCase);
+    private static bool IsTelling(string name) => !name.Equals("id", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Finds only the spelling of the class, but makes no strings.</summary>
+    private static bool HasMemberOf(StoredClass stored, JsonElement document)
+    {
+        foreach (var member in stored.Members)
+        {
+            if (IsTelling(member.Name) && document.TryGetProperty(member.Name, out _)) return true;
+        }
+
+        return false;
     }
 }

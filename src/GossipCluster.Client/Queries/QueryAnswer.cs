@@ -5,6 +5,9 @@ namespace GossipCluster.Client;
 /// <summary>What a node answers to one request of a query.</summary>
 internal readonly record struct QueryAnswer(JsonElement Json)
 {
+    /// <inheritdoc cref="QueryPage{T}.Memory"/>
+    public IDisposable? Memory { get; init; }
+
     public string? Next => Json.TryGetProperty("next", out var next) ? next.GetString() : null;
 
     public bool IsPartial => Json.TryGetProperty("partial", out var flag) && flag.GetBoolean();
@@ -20,6 +23,11 @@ internal readonly record struct QueryAnswer(JsonElement Json)
     public QueryPage<JsonElement> ToPage()
     {
         var results = Results.Select(result => new Found<JsonElement>(KeyOf(result), result.GetProperty("value")));
-        return new QueryPage<JsonElement>([.. results], Next) { IsPartial = IsPartial, IsScanned = Json.TryGetProperty("scan", out _) };
+        return new QueryPage<JsonElement>([.. results], Next)
+        {
+            IsPartial = IsPartial,
+            IsScanned = Json.TryGetProperty("scan", out _),
+            Memory = Memory,
+        };
     }
 }

@@ -15,4 +15,7 @@ public sealed record QueryPage<T>(IReadOnlyList<Found<T>> Results, string? Next)
 
     /// <summary>True if the next page would cost another scan.</summary>
     internal bool IsScanned { get; init; }
+
+    /// <summary>Holds the JSON of the results; null if they are copies. Disposing it after their last use only saves garbage.</summary>
+    internal IDisposable? Memory { get; init; }
 }

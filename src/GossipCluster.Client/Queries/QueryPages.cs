@@ -21,6 +21,7 @@ internal sealed class QueryPages<T>(
         var seen = new HashSet<string>(StringComparer.Ordinal);
         await foreach (var page in PagesAsync(cancel))
         {
+            using var memory = page.Memory;
             foreach (var found in page.Results)
             {
                 if (seen.Add(found.Key) && seen.Count > Dropped) yield return Parse(found);
@@ -39,6 +40,7 @@ internal sealed class QueryPages<T>(
         {
             var wanted = query.PageSize - results.Count;
             var page = await fetch(part with { PageSize = toDrop > 0 ? Math.Min(PageSizeMax, toDrop + wanted) : wanted }, cancel);
+            using var memory = page.Memory;
             results.AddRange(page.Results.Skip(toDrop).Select(Parse));
             toDrop = Math.Max(0, toDrop - page.Results.Count);
             isPartial |= page.IsPartial;

@@ -152,8 +152,7 @@ internal sealed partial class QueryRun : IQueryRun
         if (_options.OnStats is not null) request["stats"] = true;
         try
         {
-            var json = await _client.SearchJsonAsync(_bucket.BucketType, _bucket.Bucket, request.ToJsonString(), _options, cancel);
-            var answer = new QueryAnswer(json);
+            var answer = await SearchAsync(request.ToJsonString(), cancel);
             if (answer.Stats is { } stats) _options.OnStats?.Invoke(stats);
             if (answer.IsPartial) ReportPartial();
             return answer;
@@ -164,6 +163,15 @@ internal sealed partial class QueryRun : IQueryRun
                 ? IndexAdvice.ForScan(refused.MissingIndex, _bucket.BucketType, _class, _check.Used)
                 : IndexAdvice.For(refused.MissingIndex, _bucket.BucketType, _class, _search, _check.Used));
         }
+    }
+
+    private async Task<QueryAnswer> SearchAsync(string request, CancellationToken cancel)
+    {
+        if (_client is not GossipClusterClient direct)
+            return new QueryAnswer(await _client.SearchJsonAsync(_bucket.BucketType, _bucket.Bucket, request, _options, cancel));
+
+        var document = await direct.SearchAsync(_bucket, request, _options, cancel);
+        return new QueryAnswer(document.RootElement) { Memory = document };
     }
 
     private void ReportPartial()

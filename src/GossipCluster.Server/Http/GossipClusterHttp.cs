@@ -107,6 +107,7 @@ internal static class GossipClusterHttp
         services.AddSingleton<WatchEndpoints>();
         services.AddSingleton<ScanLog>();
         services.AddSingleton<BucketQueries>();
+        services.AddSingleton<RouteHints>();
         services.AddSingleton<QueryEndpoints>();
         services.AddSingleton<DeletionEndpoints>();
         services.AddSingleton<ClientLimits>();

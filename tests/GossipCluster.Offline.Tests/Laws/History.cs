@@ -88,6 +88,7 @@ internal sealed partial class History<T, TOlder>
             return;
         }
 
+        if (source == Source.Own) RequireCompleteIfPlain(_class.Create(number));
         if (source == Source.Own) Require(_class.Show(_class.Create(number)), await ReadAsync(key), "A put");
         if (source == Source.Import && _hasUnique) source = Source.Own;
         if (source == Source.Import)
@@ -115,6 +116,19 @@ internal sealed partial class History<T, TOlder>
     {
         var shown = _class.Show(read);
         if (shown != expected) throw new BrokenLawException($"{call} must give {expected}, but the document reads as {shown}.");
+    }
+
+    /// <summary>The client skips the comparison of a plain object with its JSON.</summary>
+    private void RequireCompleteIfPlain(T document)
+    {
+        var json = _documents.Parts().Json;
+        var contract = json.ContractFor(document);
+        if (!PlainObjects.IsPlain(document, contract, json)) return;
+
+        var written = DocumentJson.NodeOf(document, contract)!;
+        var completed = written.DeepClone();
+        new WrittenObjects(json, string.Empty).Complete(document, completed, contract);
+        if (!JsonNode.DeepEquals(written, completed)) throw new BrokenLawException($"{written} is not plain: a read needs {completed}.");
     }
 
     private async Task RequireUniqueAsync()

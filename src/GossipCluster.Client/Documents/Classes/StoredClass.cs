@@ -27,6 +27,7 @@ internal sealed class StoredClass
         Doubtful = Array.FindAll(Members, one =>
             one.Access == MemberAccess.View || one.HasUnreadableElements || (hidesState && one.Access == MemberAccess.Computed));
         _recomputed = new Lazy<StoredMember[]>(() => Array.FindAll(Members, member => IsRecomputed(member, json)));
+        IsPlain = PlainObjects.IsPlainClass(this);
     }
 
     public JsonTypeInfo Contract { get; }
@@ -34,6 +35,9 @@ internal sealed class StoredClass
     public ClassSamples Samples { get; }
 
     public StoredMember[] Members { get; }
+
+    /// <inheritdoc cref="PlainObjects.IsPlainClass"/>
+    public bool IsPlain { get; }
 
     /// <summary>Members that may show private state. Only reading an object back tells whether they return.</summary>
     public StoredMember[] Doubtful { get; }

@@ -1,6 +1,9 @@
 using System.ComponentModel.DataAnnotations;
 using System.ComponentModel.DataAnnotations.Schema;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Text;
+using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client.Differences;
@@ -8,6 +11,8 @@ namespace GossipCluster.Client.Differences;
 /// <summary>The facts about a type that a difference needs. They are worked out once for each contract.</summary>
 internal sealed class ClassShape
 {
+    private const int NameLengthMax = 64;
+
     private static readonly ConditionalWeakTable<JsonTypeInfo, ClassShape> Known = [];
 
     private readonly Dictionary<string, MemberShape> _members;
@@ -55,6 +60,17 @@ internal sealed class ClassShape
         Known.GetOrAdd(contract, static (given, json) => new ClassShape(json, given), json);
 
     public MemberShape? Member(string name) => _members.GetValueOrDefault(name);
+
+    /// <summary>The name of a property. For a member of the class, that makes no new string.</summary>
+    public string NameOf(JsonProperty property)
+    {
+        var raw = JsonMarshal.GetRawUtf8PropertyName(property);
+        if (raw.Length > NameLengthMax || raw.Contains((byte)'\\')) return property.Name;
+
+        Span<char> name = stackalloc char[NameLengthMax];
+        var length = Encoding.UTF8.GetChars(raw, name);
+        return _members.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name[..length], out var known) ? known.Name : property.Name;
+    }
 
     /// <summary>True if a property takes the value of a stored name, even if the class does not write it.</summary>
     public bool Reads(string name) => IsClass && Contract.Properties.Any(property =>

@@ -1,16 +1,15 @@
-using System.Buffers;
 using System.Runtime.InteropServices;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 
 namespace GossipCluster.Client.Differences;
 
 /// <summary>Compares JSON as a node does: 1.0 equals 1, and the order of members does not count. An undefined value is missing.</summary>
 internal static class JsonValues
 {
-    // A node drops unnecessary escapes too, so most equal values have equal texts.
-    private static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    // Each member is searched among all others.
+    private const int SearchedMembersMax = 24;
 
     public static IEqualityComparer<JsonElement> Comparer { get; } = EqualityComparer<JsonElement>.Create(IsSame, HashOf);
 
@@ -19,7 +18,7 @@ internal static class JsonValues
     public static ReadOnlySpan<byte> Text(this JsonElement value) => value.IsMissing() ? [] : JsonMarshal.GetRawUtf8Value(value);
 
     public static bool IsSame(this JsonElement one, JsonElement other) =>
-        one.ValueKind == other.ValueKind && (one.Text().SequenceEqual(other.Text()) || JsonElement.DeepEquals(one, other));
+        one.ValueKind == other.ValueKind && (one.Text().SequenceEqual(other.Text()) || HasSameContent(one, other));
 
     /// <summary>A member of an object; missing if there is no such member, or no object.</summary>
     public static JsonElement Member(this JsonElement value, string name) =>
@@ -36,9 +35,47 @@ internal static class JsonValues
     {
         if (value is null) return JsonElement.Parse("null"u8);
 
-        var text = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(text, Readable)) value.WriteTo(writer);
-        return JsonElement.Parse(text.WrittenSpan);
+        using var scratch = JsonScratch.Take();
+        value.WriteTo(scratch.Writer);
+        return scratch.Finish();
+    }
+
+    /// <summary>Null if the serializer refuses the value, for example because it is nested too deeply.</summary>
+    public static JsonElement? TryWrite(object? value, JsonTypeInfo contract)
+    {
+        try
+        {
+            using var scratch = JsonScratch.Take();
+            JsonSerializer.Serialize(scratch.Writer, value, contract);
+            return scratch.Finish();
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A node sorts members. For another order, <see cref="JsonElement.DeepEquals"/> would build a dictionary.</summary>
+    private static bool HasSameContent(JsonElement one, JsonElement other)
+    {
+        if (one.ValueKind != JsonValueKind.Object || one.GetPropertyCount() > SearchedMembersMax) return JsonElement.DeepEquals(one, other);
+        if (one.GetPropertyCount() != other.GetPropertyCount()) return false;
+
+        // Only a converter can write a name twice. The other object then has a name that this one lacks.
+        return HasNamesOf(one, other, comparesValues: false) && HasNamesOf(other, one, comparesValues: true);
+    }
+
+    private static bool HasNamesOf(JsonElement searched, JsonElement named, bool comparesValues)
+    {
+        foreach (var member in named.EnumerateObject())
+        {
+            var name = JsonMarshal.GetRawUtf8PropertyName(member);
+            var isEscaped = name.Contains((byte)'\\');
+            var isFound = isEscaped ? searched.TryGetProperty(member.Name, out var twin) : searched.TryGetProperty(name, out twin);
+            if (!isFound || (comparesValues && !member.Value.IsSame(twin))) return false;
+        }
+
+        return true;
     }
 
     private static int HashOf(JsonElement value) => value.ValueKind switch

@@ -123,7 +123,7 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
         var entries = Shape?.Element is not null && instance is IDictionary all && all.Count == count ? all.GetEnumerator() : null;
         foreach (var property in json.EnumerateObject())
         {
-            var name = property.Name;
+            var name = Shape?.NameOf(property) ?? property.Name;
             entries?.MoveNext();
             members[name] = Shape?.Member(name) is { } known ? MemberOf(property.Value, known) : EntryOf(property.Value, name, entries);
         }

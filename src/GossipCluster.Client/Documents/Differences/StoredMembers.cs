@@ -6,7 +6,7 @@ namespace GossipCluster.Client.Differences;
 internal sealed class StoredMembers
 {
     private readonly Snapshot _read;
-    private readonly Dictionary<string, JsonElement> _values = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, JsonElement> _values;
     private readonly Dictionary<string, string>? _otherNames;
     private readonly ILookup<string, string>? _spellings;
 
@@ -15,9 +15,10 @@ internal sealed class StoredMembers
     public StoredMembers(JsonElement stored, Snapshot read)
     {
         _read = read;
+        _values = new(stored.GetPropertyCount(), StringComparer.Ordinal);
         foreach (var member in stored.EnumerateObject())
         {
-            var name = member.Name;
+            var name = read.Shape?.NameOf(member) ?? member.Name;
             _values[name] = member.Value;
             if (read.Members.ContainsKey(name)) continue;
 

@@ -17,7 +17,7 @@ using GossipCluster.Node.Security;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Changes or reads several keys of an atomic bucket at one moment.</summary>
-internal sealed class AtomicEndpoints(StoreGateway gateway, ICluster cluster)
+internal sealed class AtomicEndpoints(StoreGateway gateway, ICluster cluster, RouteHints routes)
 {
     public const string BatchRoute = $"{Bucket}/batch";
 
@@ -79,6 +79,7 @@ internal sealed class AtomicEndpoints(StoreGateway gateway, ICluster cluster)
             Deciding = Deciding.Always,
             Source = new HttpSource(http),
         };
+        routes.AddTo(http, bucket, type.N);
         var reply = await new OnLoop<WriteReply>(gateway.Store.WriteAsync(command), gateway.Options.AnswersOnLoop);
         return reply is WriteReply.Written { Result: BatchResult results }
             ? await ShowAsync(http, results, parameters)

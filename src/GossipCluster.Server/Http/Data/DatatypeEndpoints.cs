@@ -15,7 +15,7 @@ using Microsoft.AspNetCore.Http.Features;
 namespace GossipCluster.Node.Http.Data;
 
 /// <summary>Reads, changes and deletes single data. It only parses requests, calls the store and translates the result.</summary>
-internal sealed class DatatypeEndpoints(StoreGateway gateway, ICluster cluster)
+internal sealed class DatatypeEndpoints(StoreGateway gateway, ICluster cluster, RouteHints routes)
 {
     public const string Route = "/types/{type}/buckets/{bucket}/datatypes/{key}";
 
@@ -67,6 +67,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway, ICluster cluster)
         if (gateway.Decode(key, context, out var atLeast, out _) is { } badToken) return badToken;
         if (parameters.ResolveRead(place.Type, place.Properties, out var decides) is { } cannotDecide) return cannotDecide;
 
+        routes.AddTo(http, key, quorum.N);
         var read = new ReadCommand(key, quorum)
         {
             Timeout = parameters.Timeout,
@@ -180,6 +181,7 @@ internal sealed class DatatypeEndpoints(StoreGateway gateway, ICluster cluster)
             Source = new HttpSource(http),
         };
         command = conditions.ApplyTo(command, parameters.WritesDecide || place.Properties.DecidesAll);
+        routes.AddTo(http, key, quorum.N);
         var reply = await new OnLoop<WriteReply>(gateway.Store.WriteAsync(command), gateway.Options.AnswersOnLoop && !parameters.ReturnBody);
         return await AnswerAsync(http, command, reply, parameters, location, form);
     }

@@ -9,7 +9,7 @@ using GossipCluster.Node.Security;
 namespace GossipCluster.Node.Http.Queries;
 
 /// <summary>Finds, counts and adds up keys. It only parses requests, calls the store and translates the result.</summary>
-internal sealed class QueryEndpoints(StoreGateway gateway, BucketQueries queries)
+internal sealed class QueryEndpoints(StoreGateway gateway, BucketQueries queries, RouteHints routes)
 {
     public const string Route = "/types/{type}/buckets/{bucket}/query";
 
@@ -33,6 +33,7 @@ internal sealed class QueryEndpoints(StoreGateway gateway, BucketQueries queries
         if ((given.AddUrl(http.Request.Query) ?? await AddBodyAsync(http, given)) is { } badName) return badName;
         if (new QueryParser(given, type, gateway.Store.Schema).Complete(ref query) is { } badQuery) return badQuery;
 
+        if (type.IsAtomic) routes.AddTo(http, query.Bucket, type.N);
         using var turn = await QueryTurns.OfProcess.WaitAsync(query.Timeout, http.RequestAborted);
         if (turn is null) return QueryTurns.Busy;
 
