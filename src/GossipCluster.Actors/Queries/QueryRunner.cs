@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GossipCluster.Actors.Loop;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Queries;
@@ -19,11 +20,19 @@ internal sealed class QueryRunner(
         var startedAt = Stopwatch.GetTimestamp();
         var coordination = new QueryCoordination(query, IndexRules.Default);
         QueryReply? reply = null;
-        while (reply is null)
+        try
         {
-            cancel.ThrowIfCancellationRequested();
-            var step = coordination.Next(Stopwatch.GetElapsedTime(startedAt));
-            reply = await RunAsync(coordination.Strategy, step, read);
+            while (reply is null)
+            {
+                cancel.ThrowIfCancellationRequested();
+                var step = coordination.Next(Stopwatch.GetElapsedTime(startedAt));
+                reply = await RunAsync(coordination.Strategy, step, read);
+            }
+        }
+        finally
+        {
+            // A query can end right after its survey. The code of the caller must not run on an event loop.
+            if (EventLoop.Current is not null) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
 
         QueryMetrics.Ended(reply, coordination.Cost.Reads, Stopwatch.GetElapsedTime(startedAt));

@@ -8,6 +8,8 @@ using GossipCluster.Actors.Queries;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Shards;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Profiling;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Queries;
@@ -35,8 +37,7 @@ public sealed class NodeStore : IStore
         (Audits, Exports) = (new StoreAudits(_shards), new StoreExports(_shards));
         _purges = new StorePurges(_shards);
         _offered = new OfferedTypes(schema);
-        _queries = new QueryRunner(
-            scan => _shards.AskAllAsync<ScanResult>((parts, reply) => parts.Find<Surveys>().Begin(reply, scan)), SearchAsync, DecideAsync);
+        _queries = new QueryRunner(ScanAsync, SearchAsync, DecideAsync);
         Sizes = new StoreSizes(() => _shards.AskAllAsync<Sizes>((parts, reply) => parts.Sizes.Begin(reply)), TimeProvider.System);
     }
 
@@ -145,6 +146,14 @@ public sealed class NodeStore : IStore
     }
 
     private async Task<ReadReply> DecideAsync(DecidedRead read) => DecidedRead.ReplyOf(await WriteAsync(read.ToDecision()));
+
+    /// <summary>Little work lies between a survey and its search, so that stays on the event loop.</summary>
+    private Task<ScanResult[]?> ScanAsync(QueryStep.Scan scan)
+    {
+        return scan.IsSurvey ? _shards.AskAllOnLoopAsync<ScanResult>(Begin) : _shards.AskAllAsync<ScanResult>(Begin);
+
+        void Begin(ShardParts parts, IReply<ScanResult?> reply) => parts.Find<Surveys>().Begin(reply, scan);
+    }
 
     private Task<Findings?> SearchAsync(SearchOrder order, TimeSpan timeout) => _shards.Current is { TakesRequests: true } state
         ? _shards.AskAsync<Findings>(state, order.Address.Partition, (parts, reply) => parts.Find<Searches>().Begin(reply, order, timeout))

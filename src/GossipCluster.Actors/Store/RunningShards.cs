@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using GossipCluster.Actors.Loop;
 using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Core.Data.Items;
@@ -48,6 +49,21 @@ internal sealed class RunningShards
         var state = _current;
         var replies = await Task.WhenAll(state.Shards.Select(shard => Send(state, shard, new ShardRequest<T>(start))));
         return replies.Length == 0 || Array.Exists(replies, reply => reply is null) ? null : [.. replies.Select(reply => reply!)];
+    }
+
+    /// <summary>Like <see cref="AskAllAsync"/>, but the caller continues on an event loop: see <see cref="OnLoop{T}"/>.</summary>
+    public async Task<T[]?> AskAllOnLoopAsync<T>(Action<ShardParts, IReply<T?>> start)
+    {
+        var state = _current;
+        var asked = state.Shards.Select(shard => Send(state, shard, new ShardRequest<T>(start))).ToArray();
+        var replies = new T[asked.Length];
+        for (var place = 0; place < asked.Length; place++)
+        {
+            if (await new OnLoop<T?>(new ValueTask<T?>(asked[place]), isAllowed: true) is not { } reply) return null;
+            replies[place] = reply;
+        }
+
+        return replies.Length == 0 ? null : replies;
     }
 
     public void TellAll(Action<Shard> input)

@@ -70,7 +70,9 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
     private void Receive(NodeName from, IndexReply reply)
     {
         if (!_running.TryGetValue(reply.Call, out var scan)) return;
-        if (reply.ShardCount != ShardCountOf(from))
+
+        var hasOtherShards = reply.ShardCount != ShardCountOf(from);
+        if (hasOtherShards)
         {
             _shardCounts[from] = reply.ShardCount;
             foreach (var poll in scan.Open.Values) poll.AskAgain(from);
@@ -79,22 +81,22 @@ internal sealed class IndexScans(ShardContext shard, HostedReplicas replicas) : 
         scan.Result.Add(reply);
         foreach (var searched in reply.Searched) scan.Open.GetValueOrDefault(searched.Partition)?.Receive(from, searched);
         if (reply.Unplaced.Count == IndexReply.UnplacedMax) End(scan, QueryFailures.TooManyLongArrays);
-        else Advance(scan);
+        else Advance(scan, onlyIfAnswered: !hasOtherShards);
     }
 
-    private void Advance(RunningScan scan)
+    private void Advance(RunningScan scan, bool onlyIfAnswered = false)
     {
         Dictionary<(NodeName Node, int Shard), List<AskedPartition>> questions = [];
         var ask = Ask;
         foreach (var (partition, poll) in scan.Open)
         {
-            if (!poll.Advance(ask)) continue;
+            if ((onlyIfAnswered && poll.AwaitsOthers) || !poll.Advance(ask)) continue;
 
             scan.Open.Remove(partition);
             scan.Result.IsPartial |= poll.IsPartial;
             scan.Result.Failure ??= poll.Failure;
-            if (scan.Step.IsSurvey && poll.Clocks is { Holder: { } holder } clocks)
-                ListFor(holder, partition, scan.Result.Greatest).Add(new SurveyedPartition(partition, clocks.Greatest));
+            if (scan.Step.IsSurvey && poll.Greatest is var (holder, clock))
+                ListFor(holder, partition, scan.Result.Greatest).Add(new SurveyedPartition(partition, clock));
         }
 
         if (scan.Open.Count == 0 || scan.Result.Failure is not null) End(scan, scan.Result.Failure);

@@ -23,6 +23,9 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     private readonly List<Call> _calls = [];
     private readonly TimeSpan _graceEndsAt = shard.Now + Grace;
     private readonly DotSet? _ownClock = scan.IsSurvey ? hosted.Replica.Clock : null;
+
+    // In most surveys, all nodes have the own clock. Only another clock needs a comparison.
+    private NodeName? _firstWithOwnClock;
     private SumCheck? _sums;
     private int _comparisons;
     private TimeSpan _repeatsAt = shard.Now + Grace;
@@ -32,8 +35,18 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
     /// <summary>In a survey, a node whose clock has this hash does not send it.</summary>
     public ulong OwnClockHash { get; } = scan.IsSurvey ? hosted.ClockHash : 0;
 
-    /// <summary>Null if no answer had a clock.</summary>
-    public SumCheck? Clocks => _sums;
+    /// <summary>The first node that has shown the greatest clock, and that clock; null if no answer had a clock with changes.</summary>
+    public (NodeName Holder, DotSet Clock)? Greatest => (_sums?.Holder, _firstWithOwnClock) switch
+    {
+        ({ } holder, _) => (holder, _sums!.Greatest),
+        (_, { } holder) when _sums is null && !_ownClock!.IsEmpty => (holder, _ownClock),
+        _ => null,
+    };
+
+    /// <summary>True if an answer can change nothing yet: the poll waits briefly for all nodes that it has asked.</summary>
+    public bool AwaitsOthers => scan.Decided is null && !_rules.TrustsOneCopy && _sums is null && shard.Now < _graceEndsAt
+        && _calls.Exists(call => call is { State: null, TimesAsked: > 0 })
+        && _calls.TrueForAll(call => call.State is null or IndexState.UpToDate);
 
     /// <inheritdoc cref="QueryReply.Page.IsPartial"/>
     public bool IsPartial { get; private set; }
@@ -48,6 +61,8 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
         : _comparisons > QuickComparisonsMax ? QueryFailures.CopiesDiffer
         : QueryFailures.TimedOut;
 
+    private DotSet? KnownClock => _sums?.Greatest ?? (_firstWithOwnClock is null ? null : _ownClock);
+
     public void Receive(NodeName from, SearchedPartition answer)
     {
         var call = CallOf(from);
@@ -55,7 +70,14 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
         if (!call.HasAnswered) call.AskAt = shard.Now + AskAgainAfter;
         if (!call.HasAnswered || (answer.Clock ?? _ownClock) is not { } clock) return;
 
-        _sums ??= new SumCheck(hosted.Replica);
+        if (_sums is null && answer is { Clock: null, Named: null })
+        {
+            _firstWithOwnClock ??= from;
+            call.HasOwnClock = true;
+            return;
+        }
+
+        _sums ??= BeginComparison();
         _sums.Add(from, clock, answer.Named);
     }
 
@@ -78,6 +100,14 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
         var pause = AskAgainAfter * Math.Max(0, _comparisons - QuickComparisonsMax);
         foreach (var call in _calls) call.RepeatAt(shard.Now + pause);
         return PollRegions(ask);
+    }
+
+    private SumCheck BeginComparison()
+    {
+        var sums = new SumCheck(hosted.Replica);
+        if (_firstWithOwnClock is { } first) sums.Add(first, _ownClock!, named: null);
+        foreach (var call in _calls.Where(call => call.HasOwnClock)) sums.Add(call.Node, _ownClock!, named: null);
+        return sums;
     }
 
     private bool HasAllSums(SumCheck sums) => _calls.TrueForAll(call => !call.HasAnswered || sums.Covers(call.Node));
@@ -152,7 +182,7 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
 
             call.AskAt = shard.Now + LatencyEstimate.Doubled(AskAgainAfter, call.TimesAsked);
             call.TimesAsked++;
-            ask(call.Node, new AskedPartition(hosted.Address.Partition, _sums?.Greatest, scan.Decided));
+            ask(call.Node, new AskedPartition(hosted.Address.Partition, KnownClock, scan.Decided));
         }
 
         return tally;
@@ -179,6 +209,9 @@ internal sealed class PartitionPoll(ShardContext shard, HostedReplica hosted, Qu
         public TimeSpan AskAt { get; set; }
 
         public int TimesAsked { get; set; }
+
+        /// <summary>True if it has shown the own clock before any node has shown another.</summary>
+        public bool HasOwnClock { get; set; }
 
         public bool HasAnswered => State is IndexState.UpToDate or IndexState.Behind;
 
