@@ -30,6 +30,7 @@ public sealed class CrewTests
     [Theory]
     [InlineData(1_015_489)]
     [InlineData(1_018_368)]
+    [InlineData(2_149_410)]
     public void A_change_and_its_parts_count_once(int seed) => new CrewRun(seed).Run();
 
     /// <summary>Two attempts of one change leave equal steps on two documents, and the office resolves only the first remainder.</summary>
