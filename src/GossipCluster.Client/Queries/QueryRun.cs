@@ -138,8 +138,9 @@ internal sealed partial class QueryRun : IQueryRun
         do
         {
             var answer = await SendAsync(request, next, cancel);
-            yield return _check.Filter(answer.ToPage());
-            next = answer.Next;
+            var page = _check.Filter(answer.ToPage());
+            next = page.Next;
+            yield return page;
         }
         while (next is not null);
     }
