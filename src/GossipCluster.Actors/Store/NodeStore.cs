@@ -11,6 +11,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Profiling;
+using GossipCluster.Core.Shards.Regions;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Documents.Queries;
 using GossipCluster.Documents.Shards;
@@ -137,7 +138,7 @@ public sealed class NodeStore : IStore
     {
         if (_shards.Current is not { TakesRequests: true, View: { } view } state) return null;
 
-        foreach (var primary in view.CoordinatorsOf(key, n))
+        foreach (var primary in Coordinators.Of(key, n, view))
         {
             if (primary == view.Self || state.Status.Reachable.Contains(primary.Text)) return primary;
         }

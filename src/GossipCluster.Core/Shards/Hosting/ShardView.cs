@@ -68,17 +68,6 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>True if a ring that contains this node is known.</summary>
     public bool IsRingKnown => Ring.Contains(Self);
 
-    /// <summary>The primaries of a key in the order in which they are asked to coordinate a checked write. It needs a ring.</summary>
-    /// <remarks>They are those of the home region for an atomic bucket, and otherwise those of the own region.</remarks>
-    public ReadOnlySpan<NodeName> CoordinatorsOf(Key key, int n)
-    {
-        var address = new ReplicaAddress(n, Ring.PartitionOf(key.PlacementHash));
-        var preference = Ring.PreferenceList(address.Partition);
-        if (preference.Regions.Length == 1) return preference.Primaries(n);
-
-        return key.IsAtomic ? Regions.Homes.PrimariesOf(this, address, key.Type) : preference.RegionsFor(Self).First().Take(n).ToArray();
-    }
-
     /// <summary>True if a peer reported this capability. One that has not reported yet counts as the previous release.</summary>
     public abstract bool Can(NodeName peer, Capability capability);
 
