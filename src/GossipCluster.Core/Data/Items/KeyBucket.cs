@@ -168,6 +168,17 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         }
     }
 
+    /// <summary>The keys of a part of <see cref="Range"/>. The others are not unpacked.</summary>
+    public IEnumerable<KeyValuePair<Key, ItemTree>> In(HashRange range)
+    {
+        foreach (var (key, kept) in _loose)
+        {
+            if (range.Contains(key)) yield return KeyValuePair.Create(key, PackedLeaf.Unpack(kept));
+        }
+
+        foreach (var place in DividePlaces(range).Inside) yield return KeyValuePair.Create(_page.KeyAt(place), _page.TreeAt(place));
+    }
+
     public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator() => After(0).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();

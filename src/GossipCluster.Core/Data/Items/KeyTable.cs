@@ -150,18 +150,14 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>The position at which a <see cref="Walk"/> finds a key, in any table.</summary>
     public static ulong PositionOf(Key key) => Reverse((uint)key.Hash);
 
-    /// <summary>Returns the keys whose hashes end in the given bits. Reads no other keys than those in the same tables.</summary>
+    /// <summary>Returns the keys whose hashes end in the given bits. Unpacks the items of no other key.</summary>
     internal IEnumerable<KeyValuePair<Key, ItemTree>> Of(HashRange range)
     {
         for (ulong position = Reverse(range.Bits), end = position + (WalkEnd >> range.Depth); position < end;)
         {
             // A table may hold more than the range. The step then leads to the end of the table, which is not before the end of the range.
             var bucket = BucketOf(Reverse((uint)position));
-            foreach (var entry in bucket)
-            {
-                if (bucket.Range.Depth >= range.Depth || range.Contains(entry.Key)) yield return entry;
-            }
-
+            foreach (var entry in bucket.Range.Depth >= range.Depth ? bucket : bucket.In(range)) yield return entry;
             position += WalkEnd >> bucket.Range.Depth;
         }
     }

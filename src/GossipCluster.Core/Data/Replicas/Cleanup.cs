@@ -93,16 +93,25 @@ internal sealed class Cleanup(
         for (var left = NoteCount; left > 0 && budget > 0; left--)
         {
             // The key stays in the queue during pauses, because the work may be aborted.
-            var key = queues.FirstWithNotes;
+            var (key, dueAt) = queues.FirstWithNotes;
+            if (dueAt > settled.UpTo)
+            {
+                budget -= GonePerKey;
+                queues.RemoveFirstWithNotes();
+                queues.AddWithNotes(key, dueAt);
+                continue;
+            }
+
             var tree = pending.TreeOf(key);
             budget -= tree.IsEmpty ? 1 : GonePerKey;
             var expiry = Ends.FreshExpiryOf(key, tree, time());
-            var (delta, isOpen) = await StageSettled(key, deletes, slicer);
+            var (delta, nextDueAt) = await StageSettled(key, deletes, slicer);
             if (delta is not null) Ends.Report(expiry);
             queues.RemoveFirstWithNotes();
 
             // Look again next time, because the disk may refuse the delta.
-            if (isOpen || delta is not null) queues.AddWithNotes(key);
+            if (delta is not null) queues.AddWithNotes(key);
+            else if (nextDueAt is { } time) queues.AddWithNotes(key, time);
         }
 
         return pending.Gathering.RecordCount > before;
@@ -189,18 +198,19 @@ internal sealed class Cleanup(
     private Func<Sliced<bool>> DamageCheckOf(Key key, Slicer slicer) => () => views.IsUndamaged(key, slicer);
 
     /// <summary>Deletes what is settled in one key, and queues the key if more must be deleted later.</summary>
-    private async Sliced<(Delta? Delta, bool IsOpen)> StageSettled(Key key, bool deletes, Slicer slicer)
+    /// <returns>The delta, and the key's time in the queue; null if it need not be queued.</returns>
+    private async Sliced<(Delta? Delta, long? DueAt)> StageSettled(Key key, bool deletes, Slicer slicer)
     {
         var tree = writes.Start(key);
         if (tree.IsEmpty || Aliases.IsAllOf(tree)) return default;
         var isUndamaged = deletes ? DamageCheckOf(key, slicer) : null;
-        var (isOpen, firstEnd) = await settled.Delete(key, tree, time(), isUndamaged, slicer);
-        isOpen |= !deletes && !writes.IsDeltaEmpty;
-        if (isOpen) queues.AddWithNotes(key);
+        var (dueAt, firstEnd) = await settled.Delete(key, tree, time(), isUndamaged, slicer);
+        if (!writes.IsDeltaEmpty && (dueAt is not null || !deletes)) dueAt = 0;
+        if (dueAt is not null) queues.AddWithNotes(key);
         else if (writes.IsDeltaEmpty && tree.CanExpire) durable.Keys.LookAgainAt(key, NextEndOf(tree, time()));
 
         // A write that has survived a concurrent delete keeps its own expiry, which no record of the key shows.
         if (firstEnd < durable.Keys.EndOf(key)) Expiring.Add(key, firstEnd);
-        return (deletes ? await writes.End(key, tree, slicer) : null, isOpen);
+        return (deletes ? await writes.End(key, tree, slicer) : null, dueAt);
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 
@@ -10,7 +11,8 @@ internal sealed class CleanupQueues
     private const int ItemBytes = 8;
     private const int KeyBytes = 150;
 
-    private readonly HashSet<Key> _withNotes = [];
+    // Nothing can be deleted from a key until the writes up to its time are settled.
+    private readonly Dictionary<Key, long> _withNotes = [];
     private readonly Queue<Key> _notesToCheck = new();
     private long _settledUpTo;
     private long _bytesSinceSettling;
@@ -27,14 +29,17 @@ internal sealed class CleanupQueues
     /// <summary>How often a key with notes was checked. The keys take turns.</summary>
     public long CheckedNoteCount { get; private set; }
 
-    public Key FirstWithNotes => _notesToCheck.Peek();
+    /// <summary>The key whose turn it is, and the time up to which writes must be settled before a check can find anything.</summary>
+    public (Key Key, long DueAt) FirstWithNotes => (_notesToCheck.Peek(), _withNotes[_notesToCheck.Peek()]);
 
     /// <summary>When the newest id of a write in the items was made, in milliseconds since 1970 UTC.</summary>
     public long LastMadeAt { get; private set; }
 
-    public void AddWithNotes(Key key)
+    /// <summary>Queues a key, or gives a queued one another time: see <see cref="FirstWithNotes"/>.</summary>
+    public void AddWithNotes(Key key, long dueAt = 0)
     {
-        if (_withNotes.Add(key)) _notesToCheck.Enqueue(key);
+        CollectionsMarshal.GetValueRefOrAddDefault(_withNotes, key, out var isQueued) = dueAt;
+        if (!isQueued) _notesToCheck.Enqueue(key);
     }
 
     /// <summary>Counts anew if more writes are settled than at the last call. That does not happen while a member is away.</summary>
@@ -53,6 +58,7 @@ internal sealed class CleanupQueues
     /// <summary>Notes the edits of a key that will be put into a table.</summary>
     public void NoteEdits(KeyTable table, Key key, ItemTree tree, ReadOnlySpan<ItemEdit> edits)
     {
+        if (_withNotes.ContainsKey(key)) AddWithNotes(key);
         foreach (ref readonly var edit in edits)
         {
             if (!edit.IsAdd) continue;

@@ -66,8 +66,11 @@ public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
     /// <param name="now">The time, in milliseconds since 1970 UTC.</param>
     /// <param name="isUndamaged">Is asked before leftovers, or notes that have lost their share, are deleted. Null keeps them.</param>
     /// <param name="slicer">Pauses inside a large key. The caller must not change <see cref="UpTo"/>, <see cref="ExpiredUpTo"/> or <see cref="CompleteSince"/> during a pause.</param>
-    /// <returns>Whether something must be kept for now, and when the first visible item with a lifespan expires.</returns>
-    internal async Sliced<(bool IsOpen, long FirstEnd)> Delete(
+    /// <returns>
+    /// The least <see cref="UpTo"/> with which another call can delete more, or null if nothing is left for one. And when the first visible
+    /// item with a lifespan expires.
+    /// </returns>
+    internal async Sliced<(long? DueAt, long FirstEnd)> Delete(
         Key key, ItemTree tree, long now, Func<Sliced<bool>>? isUndamaged, Slicer slicer)
     {
         var notes = KeyNotes.Of(tree, table, now);
@@ -76,11 +79,13 @@ public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         SortedSet<UInt128>? repeatable = null;
         List<(int Slot, long Counter)>? orphans = null;
         var firstEnd = Lifespan.Never;
+        var dueAt = tree.CanExpire ? 0 : long.MaxValue;
         var keyBit = (int)(key.Hash % (ulong)_outlivedResets.Length);
         foreach (var slice in tree.Slices(slicer.SliceBytes))
         {
             foreach (ref readonly var item in slice)
             {
+                dueAt = Math.Min(dueAt, DueAtOf(item));
                 if (ResetNote.Is(item.Path, item.Payload))
                 {
                     // A note that a share needs waits for no round. But this pass may delete that share.
@@ -126,6 +131,7 @@ public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         {
             var leftovers = await sweeper.Find(tree, table, this, slicer);
             isOpen |= leftovers.OthersWait;
+            if (leftovers.OthersWait) dueAt = 0;
             if (leftovers.Dots.Count > 0) (orphans ??= []).AddRange(leftovers.Dots);
         }
 
@@ -139,11 +145,13 @@ public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
         {
             isOpen = true;
             isWhole = false;
+            dueAt = 0;
         }
 
         if (left is not null) await Supersede(tree, left, isWhole, slicer);
         if (repeatable is not null) NoteRemoved(tree.RootByte, repeatable);
-        return (isOpen || repeatable is not null, firstEnd);
+        if (!isOpen && repeatable is null) return (null, firstEnd);
+        return (dueAt == long.MaxValue ? 0 : dueAt, firstEnd);
     }
 
     /// <summary>Supersedes the value of a key and its records. Adds no note about their ids: notes would fill the memory.</summary>
@@ -166,6 +174,17 @@ public sealed class SettledItems(ReplicaTable table, DeltaBuilder delta)
 
         await Supersede(tree, dots, isWhole, slicer);
         delta.SupersedeBelow([], table.Resolve(owners.ToSet()));
+    }
+
+    /// <summary>When the oldest write that a note names was made. 0 for a note that waits for something else.</summary>
+    private static long DueAtOf(in ItemView item)
+    {
+        if (ItemPath.IsNote(item.Path, item.Payload)) return WriteId.MadeAtOf(WriteId.Of(item.Path, item.Payload));
+        if (ItemPath.IsOfValue(item.Path) || ItemPath.IsAlias(item.Path)) return long.MaxValue;
+
+        // The ids of a note are in order, and begin with their time.
+        var namesWrites = item.Path[1] == ItemPath.Removed && !ResetNote.Is(item.Path, item.Payload);
+        return namesWrites ? WriteId.MadeAtOf(item.Payload[1..]) : 0;
     }
 
     private bool IsAgreed(in ItemView item) => Agreed.Contains(table[item.Slot], item.Counter);
