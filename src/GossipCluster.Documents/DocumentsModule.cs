@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Modules;
@@ -8,6 +9,7 @@ using GossipCluster.Core.Wire;
 using GossipCluster.Documents.Atomic;
 using GossipCluster.Documents.Data;
 using GossipCluster.Documents.Devices;
+using GossipCluster.Documents.Indexes;
 using GossipCluster.Documents.Profiling;
 using GossipCluster.Documents.Shards;
 
@@ -35,6 +37,15 @@ public sealed class DocumentsModule : FeatureModule
 
     /// <inheritdoc/>
     public override Form<KeyNumbering> NumberingForm => Numbering.Form;
+
+    /// <inheritdoc/>
+    public override Action? ReadDerived(byte form, ref WireReader reader, DurableState durable)
+    {
+        if (form != StoredIndex.Form) return null;
+
+        var part = StoredIndex.Read(ref reader);
+        return () => ReplicaIndexes.Load(durable, part);
+    }
 
     /// <inheritdoc/>
     public override IBucketFeature AddParts(ShardContext shard, HostedReplicas replicas, SlicedWork work)

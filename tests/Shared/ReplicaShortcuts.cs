@@ -22,6 +22,12 @@ internal static class ReplicaShortcuts
         }
     }
 
+    extension(ReplicaSnapshots snapshots)
+    {
+        public Sliced<FrozenReplica> FreezeVisible(ulong transfer, IReadOnlySet<int> leaves, Slicer slicer) =>
+            snapshots.ForBackup().Select(transfer, leaves, slicer);
+    }
+
     extension(FrozenReplica frozen)
     {
         public Items.Record Chunk(int from, int bytesMax, out int next)

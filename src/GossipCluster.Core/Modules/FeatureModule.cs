@@ -1,4 +1,5 @@
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Atomic;
@@ -29,6 +30,10 @@ public abstract class FeatureModule
 
     /// <summary>True for a key whose clients read and write only parts, so that it may be larger than others.</summary>
     public virtual bool MayBeHuge(Key key, DataType type) => false;
+
+    /// <summary>Reads a record of <see cref="IDerivedData.Freeze"/>, and returns what adds it to a replica.</summary>
+    /// <returns>Null, with nothing read, if <paramref name="form"/>, the first byte of the record, is not one of this feature.</returns>
+    public virtual Action? ReadDerived(byte form, ref WireReader reader, DurableState durable) => null;
 
     /// <summary>Adds its parts to a new shard, before those that run requests. Returns what it does in the shard's transactions.</summary>
     public abstract IBucketFeature AddParts(ShardContext shard, HostedReplicas replicas, SlicedWork work);

@@ -7,7 +7,7 @@ using GossipCluster.Json.Conditions;
 
 namespace GossipCluster.Documents.Indexes;
 
-/// <summary>One index of one replica. It is derived from the durable keys, and is never stored or sent (docs/design.md#queries).</summary>
+/// <summary>One index of one replica. It is derived from the durable keys, and is never sent (docs/design.md#queries).</summary>
 /// <remarks>
 /// <see cref="IndexShape"/> describes the entries. The index is built in the order of <see cref="KeyTable.Walk"/>, and follows
 /// the changes of the keys that this walk has passed.
@@ -80,6 +80,27 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         _sumCount = 0;
         _longArrayCount = 0;
         _needingRead.Clear();
+    }
+
+    /// <summary>The content of a built index as it is now. Copies no entries.</summary>
+    public StoredIndex Freeze() => new(definition, Entries.Freeze(), [.. _needingRead])
+    {
+        SumCount = _sumCount,
+        LongArrayCount = _longArrayCount,
+        MayHaveTimes = _mayHaveTimes,
+        MayLack = [.. _mayLack],
+    };
+
+    /// <summary>Adds the next part of what <see cref="Freeze"/> has returned. The index then counts as built.</summary>
+    public void Load(StoredIndex part)
+    {
+        foreach (var leaf in part.Leaves) Entries.Load(leaf.ToArray());
+        _needingRead.UnionWith(part.NeedingRead);
+        _sumCount = part.SumCount;
+        _longArrayCount = part.LongArrayCount;
+        _mayHaveTimes = part.MayHaveTimes;
+        part.MayLack.CopyTo(_mayLack, 0);
+        _builtUpTo = KeyTable.WalkEnd;
     }
 
     /// <summary>Adds the next keys, at most one table of them. Returns the work that it took, in bytes.</summary>

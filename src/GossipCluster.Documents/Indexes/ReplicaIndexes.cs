@@ -27,6 +27,25 @@ internal sealed class ReplicaIndexes(DurableState durable) : IDerivedData
         else if (indexes.Length > 0) durable.Derived = durable.Derived.With(new ReplicaIndexes(durable) { _all = indexes });
     }
 
+    /// <summary>Adds a part of an index from a snapshot. The replica keeps that index until the bucket types are known.</summary>
+    public static void Load(DurableState durable, StoredIndex part)
+    {
+        var index = Array.Find(Of(durable), known => known.Definition == part.Definition);
+        if (index is null)
+        {
+            index = new ReplicaIndex(part.Definition, durable.Table, IndexRules.In(durable.Options));
+            Declare(durable, [.. Of(durable), index]);
+        }
+
+        index.Load(part);
+    }
+
+    public IEnumerable<Record> Freeze(int bytesMax)
+    {
+        var frozen = _all.Where(index => index.IsBuilt).Select(index => index.Freeze()).ToList();
+        return frozen.SelectMany(index => index.ToRecords(bytesMax));
+    }
+
     public void NoteChange(Key key, ItemTree tree)
     {
         ItemTree? before = null;

@@ -48,6 +48,18 @@ internal sealed class SortedEntries
         else if (leaf.Length < LeafBytesMax / 4 && !TryMerge(place)) TryMerge(place - 1);
     }
 
+    /// <summary>The leaves as they are now. Copies no entries.</summary>
+    public List<ReadOnlyMemory<byte>> Freeze() => _leaves.ConvertAll(leaf => leaf.Freeze());
+
+    /// <summary>Adds the next leaf of <see cref="Freeze"/>.</summary>
+    public void Load(byte[] entries)
+    {
+        var leaf = SortedLeaf.Of(entries);
+        Insert(_leaves.Count, leaf);
+        Count += leaf.Count;
+        Version++;
+    }
+
     /// <summary>The least entry that is not below a bound; null if there is none.</summary>
     public byte[]? From(ReadOnlySpan<byte> bound)
     {

@@ -11,16 +11,20 @@ namespace GossipCluster.Documents.Indexes;
 /// <code>
 /// entry := varint(shared) varint(length) rest
 /// </code>
+/// Snapshots store this form: see <see cref="StoredIndex"/>.
 /// </remarks>
 internal sealed class SortedLeaf
 {
     private const int GrowthBytes = 64;
-    private const int ObjectBytes = 68;
+    private const int ObjectBytes = 76;
 
     private byte[] _bytes = [];
 
     // 0 until it is needed after a change.
     private int _count;
+
+    // True if a snapshot reads the array, so that a change needs a copy.
+    private bool _isShared;
 
     public int Length { get; private set; }
 
@@ -37,6 +41,16 @@ internal sealed class SortedLeaf
 
     /// <summary>The least entry. The leaf must not be empty.</summary>
     public ReadOnlySpan<byte> First => RestOf(At(0));
+
+    /// <summary>Takes what <see cref="Freeze"/> has returned.</summary>
+    public static SortedLeaf Of(byte[] entries) => new() { _bytes = entries, Length = entries.Length };
+
+    /// <summary>The entries as they are now. Later changes do not affect them.</summary>
+    public ReadOnlyMemory<byte> Freeze()
+    {
+        _isShared = true;
+        return _bytes.AsMemory(0, Length);
+    }
 
     /// <summary>Returns false if the leaf has the entry already.</summary>
     public bool Add(ReadOnlySpan<byte> entry)
@@ -237,8 +251,9 @@ internal sealed class SortedLeaf
     {
         var old = _bytes;
         var length = Length - (to - from) + size;
-        if (length > old.Length || length + (3 * GrowthBytes) < old.Length)
+        if (_isShared || length > old.Length || length + (3 * GrowthBytes) < old.Length)
         {
+            _isShared = false;
             _bytes = new byte[length + GrowthBytes];
             old.AsSpan(0, from).CopyTo(_bytes);
         }

@@ -39,7 +39,8 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
 
     public override void ViewChanged(ShardView before)
     {
-        if (before.Indexes.SequenceEqual(shard.View.Indexes)) return;
+        // The first view also drops the indexes of a snapshot that are no longer declared.
+        if (before.HasRing == shard.View.HasRing && before.Indexes.SequenceEqual(shard.View.Indexes)) return;
 
         if (before.HasRing) _new.UnionWith(shard.View.Indexes.Except(before.Indexes));
         DeclareAll();

@@ -24,6 +24,9 @@ internal sealed class LogTail(long stretchBytes)
     /// <summary>The cost of the log for the next start, in bytes: the size of the events, and a constant for each row.</summary>
     public long BytesToReplay => Bytes + (Events * EventCostBytes);
 
+    /// <summary>Like <see cref="BytesToReplay"/>, including the events that were cut since the start.</summary>
+    public long BytesEver { get; private set; }
+
     /// <summary>The last position of the log; 0 if nothing was ever logged.</summary>
     public long Last { get; private set; }
 
@@ -50,6 +53,7 @@ internal sealed class LogTail(long stretchBytes)
         Last = position;
         Bytes += bytes;
         Events++;
+        BytesEver += bytes + EventCostBytes;
         if (_newest is null || _newest.Bytes >= stretchBytes) _stretches.Enqueue(_newest = new Stretch());
         _newest.Add(position, bytes);
     }

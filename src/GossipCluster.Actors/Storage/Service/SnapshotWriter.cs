@@ -16,13 +16,17 @@ namespace GossipCluster.Actors.Storage.Service;
 /// The chunks count only once the new list of snapshots is on disk. Until then the snapshot before is valid.
 /// <para>
 /// A start repeats each id compaction that is in the log, and that rewrites all keys of a replica. So such a replica gets a new snapshot
-/// after 15 minutes. The cost is that after a restart of a node, its peers write the shared replicas to disk once more.
+/// after 15 minutes, or as soon as the node is calm. The cost is that after a restart of a node, its peers write the shared replicas to
+/// disk once more. A calm node also keeps a shorter log, because a start reads snapshots many times faster than events.
 /// </para>
 /// </remarks>
 internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions options, IActorRef storage, ILoggingAdapter log)
 {
     // An earlier process may have left chunks of snapshots that it gave up. They are deleted only with a snapshot of a higher number.
     private const long AbandonedSetsMax = 1 << 20;
+
+    // A calm node lets its log have only this part of the usual length.
+    private const int CalmTailPart = 16;
 
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
@@ -31,6 +35,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
 
     private readonly List<(int Shard, int ShardCount, IActorRef Owner)> _shards = [];
     private readonly SnapshotRenewal _renewal = new(slackBytes: options.TailBytesMax / 8);
+    private readonly LogPace _pace = new();
     private SnapshotCatalogue _catalogue = SnapshotCatalogue.Empty;
     private long _catalogueNumber;
     private long _snapshotBytes;
@@ -106,7 +111,9 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
         }
 
         if (Current?.Deadline < now) Fail("the shard did not send the next chunk in time", now);
-        if (Current is null && !_isCleaningUp && !_isUntidy && now >= _restUntil) Begin(now);
+
+        var isCalm = _pace.IsCalm(Tail.BytesEver, now);
+        if (Current is null && !_isCleaningUp && !_isUntidy && now >= _restUntil) Begin(isCalm, now);
     }
 
     /// <summary>Saves a chunk.</summary>
@@ -169,7 +176,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     private long TailBytesMax => Math.Max(options.TailBytesMax, _snapshotBytes / 100 * options.TailPercentOfSnapshots);
 
     /// <summary>If the log is too long, the replica that needs the oldest part of it comes first.</summary>
-    private void Begin(TimeSpan now)
+    private void Begin(bool isCalm, TimeSpan now)
     {
         if (!Outdated().Any()) _outdated = null;
         foreach (var replica in Outdated())
@@ -177,7 +184,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
             if (TryBegin(replica, OwnerOf(replica), now)) return;
         }
 
-        if (Tail.BytesToReplay > TailBytesMax)
+        if (Tail.BytesToReplay > (isCalm ? TailBytesMax / CalmTailPart : TailBytesMax))
         {
             foreach (var (replica, sender) in Tail.OldestFirst)
             {
@@ -188,7 +195,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
             Rest(now);
         }
 
-        foreach (var replica in _renewal.Due(_catalogue).Concat(DueAfterCompaction(now)))
+        foreach (var replica in _renewal.Due(_catalogue).Concat(DueAfterCompaction(isCalm, now)))
         {
             if (TryBegin(replica, OwnerOf(replica), now)) return;
         }
@@ -199,12 +206,12 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     private IEnumerable<ReplicaAddress> OutdatedUpTo(long set, long position) =>
         Tail.Needing(position).Concat(_catalogue.Manifests.Values.Where(old => old.Set <= set).Select(old => old.Replica));
 
-    private IReadOnlyCollection<ReplicaAddress> DueAfterCompaction(TimeSpan now)
+    private IReadOnlyCollection<ReplicaAddress> DueAfterCompaction(bool isCalm, TimeSpan now)
     {
         // With little data, a start repeats a compaction in no time.
         var isCostly = Tail.Compacted.Count > 0 && _snapshotBytes + Tail.Bytes > options.TailBytesMax / 8;
         _compactedSince = isCostly ? _compactedSince ?? now : null;
-        return now - _compactedSince >= CompactionDelay ? Tail.Compacted : [];
+        return now - _compactedSince >= (isCalm ? TimeSpan.Zero : CompactionDelay) ? Tail.Compacted : [];
     }
 
     private bool TryBegin(ReplicaAddress replica, IActorRef? owner, TimeSpan now)

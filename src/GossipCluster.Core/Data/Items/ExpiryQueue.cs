@@ -87,6 +87,16 @@ internal sealed class ExpiryQueue
         return new PackedEnd(time, type);
     }
 
+    /// <summary>Returns what a new page must keep for a key with this time.</summary>
+    public PackedEnd ForPage(Key key, long time)
+    {
+        if (time >= Lifespan.Never) return default;
+        if (NumberOf(key) is <= PackedEnd.TypeMax and var type) return new PackedEnd(time, type);
+
+        Add(key, time);
+        return default;
+    }
+
     /// <summary>Returns the key with the least time; null if there is none.</summary>
     /// <param name="types">The bucket types to look at; all by default.</param>
     public (Key Key, long Time)? First(ImmutableArray<string> types = default)

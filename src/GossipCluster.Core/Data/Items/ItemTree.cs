@@ -111,6 +111,18 @@ public readonly struct ItemTree
         return count;
     }
 
+    /// <summary>The earliest time that any item names as its end; <see cref="Lifespan.Never"/> if there is none. O(n).</summary>
+    internal long FirstEnd()
+    {
+        var end = Lifespan.Never;
+        foreach (ref readonly var item in this)
+        {
+            if (item.HasLifespan) end = Math.Min(end, item.Lifespan.Until);
+        }
+
+        return end;
+    }
+
     /// <summary>True if an item has exactly this path.</summary>
     public bool AnyAt(ReadOnlySpan<byte> path) => At(path).MoveNext();
 

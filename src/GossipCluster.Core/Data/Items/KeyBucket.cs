@@ -24,10 +24,13 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     // The loose keys that are too large for a page, or have not fitted into this one.
     private int _unpackableCount;
 
-    public KeyBucket()
-        : this(default, KeyPage.Empty, ends: null, new Dictionary<Key, ItemTree>(Key.Comparer.Instance))
+    public KeyBucket(HashRange range = default)
+        : this(range, KeyPage.Empty, ends: null)
     {
     }
+
+    public KeyBucket(HashRange range, KeyPage page, PackedEnds? ends)
+        : this(range, page, ends, new Dictionary<Key, ItemTree>(Key.Comparer.Instance)) => _packedBytes = page.ByteCount;
 
     private KeyBucket(HashRange range, KeyPage page, PackedEnds? ends, Dictionary<Key, ItemTree> loose)
     {
@@ -123,6 +126,18 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
         var unused = new ExpiryQueue();
         foreach (var (key, tree) in changes) copy.Put(key, tree, unused);
         return copy.ShouldPack ? copy.Packed(splits: false, unused)[0] : copy;
+    }
+
+    /// <summary>For a snapshot: the same keys as pages that have no vacated places, each with the loose keys of its range.</summary>
+    public IEnumerable<(KeyPage Page, KeyBucket Loose)> AsStored()
+    {
+        if (ChangedCount > 0)
+        {
+            var splits = Range.Depth < KeyTable.DepthMax && MayOverflow;
+            return CopyWith(ends: null).Packed(splits, new ExpiryQueue()).SelectMany(packed => packed.AsStored());
+        }
+
+        return [(_page, new KeyBucket(Range, KeyPage.Empty, ends: null, _loose) { LooseBytes = LooseBytes })];
     }
 
     /// <summary>Returns a bucket with a new page, or one for each half of the range. Call <see cref="Retire"/> then.</summary>

@@ -11,7 +11,7 @@ namespace GossipCluster.Core.Data.Items;
 /// difference := varint(key bytes as in the model) prefixed(rest of the key) varint(leaf length) groups(1) group... rest of the leaf
 /// group      := mask(1) bytes        eight bytes of the leaf: the mask marks those that differ from the model, and these follow
 /// </code>
-/// Keys of one kind have the same paths, writers and high bytes of times at the same offsets. This form exists only in memory.
+/// Keys of one kind have the same paths, writers and high bytes of times at the same offsets. Snapshots store this form.
 /// </remarks>
 internal sealed class KeyModel
 {
@@ -84,6 +84,14 @@ internal sealed class KeyModel
         return leaf;
     }
 
+    /// <summary>Reads what <see cref="Use.Write"/> wrote.</summary>
+    public static KeyModel Read(ref WireReader reader)
+    {
+        var key = reader.ReadPrefixed(BytesMax);
+        var leaf = reader.ReadPrefixed(BytesMax);
+        return key.IsEmpty && leaf.IsEmpty ? None : new KeyModel(key, leaf);
+    }
+
     private static Vector128<byte> GroupAt(ReadOnlySpan<byte> leaf, int start) =>
         Vector128.CreateScalar(BinaryPrimitives.ReadUInt64LittleEndian(leaf[start..])).AsByte();
 
@@ -103,4 +111,38 @@ internal sealed class KeyModel
 
     private uint DifferencesAt(ReadOnlySpan<byte> leaf, int start) =>
         (~Vector128.Equals(GroupAt(leaf, start), GroupAt(_leaf, start))).ExtractMostSignificantBits();
+
+    /// <summary>Finds the bytes of a model that keys still use. The others may be of a deleted key, and must not reach the disk.</summary>
+    internal sealed class Use(KeyModel model)
+    {
+        private readonly byte[] _usedMasks = new byte[BytesMax / GroupBytes];
+        private int _keyLength;
+        private int _groups;
+
+        /// <summary>Takes the difference of a key that has this model.</summary>
+        public void Add(byte[] bytes, int offset)
+        {
+            _keyLength = Math.Max(_keyLength, model.ReadKey(bytes, ref offset, out _).Length);
+            ItemView.ReadVarint(bytes, ref offset);
+            int groups = bytes[offset++];
+            _groups = Math.Max(_groups, groups);
+            for (var group = 0; group < groups; group++)
+            {
+                _usedMasks[group] |= (byte)~bytes[offset];
+                offset += 1 + BitOperations.PopCount(bytes[offset]);
+            }
+        }
+
+        /// <summary>Writes the model, with zeros for the bytes that no key uses.</summary>
+        public void Write(WireWriter writer)
+        {
+            writer.WritePrefixed(model._key.AsSpan(0, _keyLength));
+            writer.WriteCount(_groups * GroupBytes);
+            for (var place = 0; place < _groups * GroupBytes; place++)
+            {
+                var isUsed = (_usedMasks[place / GroupBytes] & (1 << (place % GroupBytes))) != 0;
+                writer.WriteByte(isUsed ? model._leaf[place] : (byte)0);
+            }
+        }
+    }
 }

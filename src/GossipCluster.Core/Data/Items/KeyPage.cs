@@ -1,10 +1,16 @@
+using System.Runtime.InteropServices;
+using GossipCluster.Core.Wire;
+
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>Small keys with their items, packed into one immutable array. A <i>place</i> numbers them.</summary>
 /// <remarks>
 /// Objects take several times the bytes of a small key, and similar keys repeat most of their bytes. So a page stores only the bytes in
 /// which each key differs from a typical one, its <i>model</i>. The cost is that reads decode packed keys, and that writes to many keys
-/// copy pages.
+/// copy pages. Snapshots store a page in this form, so every later release must read it:
+/// <code>
+/// page := prefixed(index, little-endian) prefixed(entries) varint(count) model...
+/// </code>
 /// </remarks>
 /// <param name="index">For each place, a <see cref="TagOf">tag</see> in the high 16 bits and an offset in the low ones. Sorted.</param>
 /// <param name="entries">For each place, the number of a model in one byte, and the difference from it.</param>
@@ -17,6 +23,9 @@ internal sealed class KeyPage(uint[] index, byte[] entries, KeyModel[] models)
     public static readonly KeyPage Empty = new([], [], [KeyModel.None]);
 
     public int Count => index.Length;
+
+    /// <summary>The size of all entries.</summary>
+    public int ByteCount => entries.Length;
 
     public ReadOnlySpan<KeyModel> Models => models;
 
@@ -68,6 +77,41 @@ internal sealed class KeyPage(uint[] index, byte[] entries, KeyModel[] models)
     {
         ReadKey(place, out _, out var offset);
         return (int)ItemView.ReadVarint(entries, ref offset);
+    }
+
+    public void Write(WireWriter writer)
+    {
+        var uses = Array.ConvertAll(models, model => new KeyModel.Use(model));
+        for (var place = 0; place < Count; place++) uses[entries[OffsetOf(place)]].Add(entries, OffsetOf(place) + 1);
+
+        writer.WritePrefixed(MemoryMarshal.AsBytes(index.AsSpan()));
+        writer.WritePrefixed(entries);
+        writer.WriteCount(uses.Length);
+        foreach (var use in uses) use.Write(writer);
+    }
+
+    /// <summary>Reads what this node wrote. It does not decode the entries: the checksum of the snapshot protects them.</summary>
+    public static KeyPage Read(ref WireReader reader)
+    {
+        var index = MemoryMarshal.Cast<byte, uint>(reader.ReadPrefixed()).ToArray();
+        var entries = reader.ReadPrefixed(BytesMax).ToArray();
+        var models = new KeyModel[reader.ReadInt(KeyPageBuilder.ModelsMax, "a count of models")];
+        for (var number = 0; number < models.Length; number++) models[number] = KeyModel.Read(ref reader);
+
+        var page = new KeyPage(index, entries, models);
+        if (models.Length == 0 || !page.HasValidIndex()) reader.Fail("a page whose index fits its entries");
+        return reader.Failed || page.Count == 0 ? Empty : page;
+    }
+
+    private bool HasValidIndex()
+    {
+        for (var place = 0; place < Count; place++)
+        {
+            var isInOrder = place == 0 || (OffsetOf(place - 1) < OffsetOf(place) && TagAt(place - 1) <= TagAt(place));
+            if (!isInOrder || OffsetOf(place) >= entries.Length || entries[OffsetOf(place)] >= models.Length) return false;
+        }
+
+        return true;
     }
 
     private int OffsetOf(int place) => (ushort)index[place];

@@ -8,8 +8,8 @@ internal sealed class KeyPageBuilder
     /// <summary>The most bytes that an entry needs beside its key and its leaf.</summary>
     public const int EntryOverheadMax = 8;
 
-    // Each new key is compared with all models.
-    private const int ModelsMax = 16;
+    /// <summary>Each new key is compared with all models.</summary>
+    public const int ModelsMax = 16;
 
     // One of so many new keys is tried as a model.
     private const int KeysPerTrial = 128;

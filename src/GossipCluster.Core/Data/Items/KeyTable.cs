@@ -77,6 +77,31 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         if (HasTooManyKeys(bucket)) Pack(bucket);
     }
 
+    /// <summary>Adds a page of a snapshot as it is. Returns false if the table already has keys in that range.</summary>
+    internal bool TryLoad(HashRange range, KeyPage page)
+    {
+        while (BucketOf(range.Bits) is { Count: 0, Range: var wider } && wider.Depth < range.Depth)
+        {
+            foreach (var half in wider.Halves()) Install(new KeyBucket(half));
+        }
+
+        if (BucketOf(range.Bits) is not { Count: 0 } empty || empty.Range != range) return false;
+
+        var ends = new PackedEnds.Builder(page.Count);
+        for (var place = 0; place < page.Count; place++)
+        {
+            var key = page.KeyAt(place);
+            var tree = page.TreeAt(place);
+            CountChange(key, bytesBefore: 0, tree);
+            ends.Set(place, Expiring.ForPage(key, tree.FirstEnd()));
+        }
+
+        var bucket = new KeyBucket(range, page, ends.Build(page, Expiring));
+        Add(bucket);
+        Install(bucket);
+        return true;
+    }
+
     /// <summary>Packs the table of the last key that was loaded.</summary>
     internal void EndLoad()
     {
@@ -199,10 +224,15 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         Subtract(bucket);
         var bytesBefore = bucket.Put(key, tree, Expiring);
         Add(bucket);
+        CountChange(key, bytesBefore, tree);
+        return bucket;
+    }
+
+    private void CountChange(Key key, int bytesBefore, ItemTree tree)
+    {
         UnpackedBytes += BytesOf(key, tree) - BytesOf(key, bytesBefore);
         Count += (tree.IsEmpty ? 0 : 1) - (bytesBefore == 0 ? 0 : 1);
         if (bytesBefore == 0 && !tree.IsEmpty) _typeBits |= 1UL << (int)tree.Type;
-        return bucket;
     }
 
     /// <summary>Replaces a table by one with a new page, or by two.</summary>

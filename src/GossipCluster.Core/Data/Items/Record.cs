@@ -46,6 +46,15 @@ public enum RecordKind : byte
 
     /// <summary>In a snapshot, if there are any: the dots of <see cref="Core.Data.Replicas.DeltaLog.Unconfirmed"/>.</summary>
     Unconfirmed = 14,
+
+    /// <summary>The first record of a snapshot: the replica ids in the order of their slots, and the renamings of dots.</summary>
+    Names = 15,
+
+    /// <summary>In a snapshot: small keys as they are in memory, see <see cref="Core.Data.Replicas.StoredKeys"/>.</summary>
+    Page = 16,
+
+    /// <summary>In a snapshot: a part of some <see cref="Core.Data.Replicas.IDerivedData"/>, such as an index.</summary>
+    Derived = 17,
 }
 
 /// <summary>One input that changes the durable state of a replica: the unit of the commit log, of sync and of handoff.</summary>
@@ -74,7 +83,7 @@ public readonly record struct Record(RecordKind Kind, ReadOnlyMemory<byte> Bytes
     public static Record Read(ref WireReader reader)
     {
         var kind = reader.ReadByte();
-        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Unconfirmed) reader.Fail("the kind of a record, 1 to 14");
+        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Derived) reader.Fail("the kind of a record, 1 to 17");
         return new Record((RecordKind)kind, LargeBytes.CopyOf(reader.ReadPrefixed()));
     }
 }

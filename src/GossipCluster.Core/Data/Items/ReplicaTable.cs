@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Items;
 
-/// <summary>Gives each replica id that a replica has seen a small number, its slot. Slots are never reused and never leave the process.</summary>
+/// <summary>Gives each replica id that a replica has seen a small number, its slot. Slots are never reused or sent to peers.</summary>
 /// <remarks>
 /// The table also knows which dots of retired ids have new names (<see cref="IdCompaction"/>), so that records with old names can still be read. It
 /// grows by one entry for each incarnation of a node in the partition's group: a thousand restarts take about 60 KB.
@@ -74,10 +75,7 @@ public sealed class ReplicaTable
             foreach (var source in sources.ToArray()) LeadOn(source, renaming);
         }
 
-        if (!_renamings.TryGetValue(renaming.From, out var list)) _renamings[renaming.From] = list = [];
-        list.Add(renaming);
-        HasRenamings = true;
-        SourcesOf(renaming.To).Add(renaming.From);
+        Add(renaming);
     }
 
     /// <summary>All renamings. Each leads to a current name.</summary>
@@ -163,6 +161,62 @@ public sealed class ReplicaTable
         }
 
         return null;
+    }
+
+    /// <summary>Writes the ids and the renamings as they are, for a snapshot whose pages have slots.</summary>
+    internal void Write(WireWriter writer)
+    {
+        writer.WriteCount(_ids.Count);
+        foreach (var id in _ids) id.Write(writer);
+
+        writer.WriteCount(Renamings.Count());
+        foreach (var (from, first, last, to, toFirst) in Renamings)
+        {
+            foreach (var number in (ReadOnlySpan<long>)[from, first, last, to, toFirst]) writer.WriteVarint((ulong)number);
+        }
+    }
+
+    /// <summary>Reads what <see cref="Write"/> wrote.</summary>
+    internal static ReplicaTable Read(ref WireReader reader)
+    {
+        var table = new ReplicaTable();
+        var count = reader.ReadCount(ReplicaId.WireBytesMin);
+        for (var slot = 0; slot < count && !reader.Failed; slot++)
+        {
+            var id = ReplicaId.Read(ref reader);
+            if (!reader.Failed && table.SlotOf(id) != slot) reader.Fail("each replica id once");
+        }
+
+        for (var left = reader.ReadCount(5); left > 0 && !reader.Failed; left--)
+        {
+            var from = reader.ReadInt(count - 1, "a slot");
+            var first = reader.ReadLong();
+            var last = reader.ReadLong();
+            table.Add(new Renaming(from, first, last, reader.ReadInt(count - 1, "a slot"), reader.ReadLong()));
+        }
+
+        return table;
+    }
+
+    /// <summary>Replaces all ids and renamings. Nothing may refer to a slot yet.</summary>
+    internal void Become(ReplicaTable other)
+    {
+        _ids.Clear();
+        _slots.Clear();
+        _alone.Clear();
+        _renamings.Clear();
+        _sources.Clear();
+        HasRenamings = false;
+        foreach (var id in other._ids) SlotOf(id);
+        foreach (var renaming in other.Renamings) Add(renaming);
+    }
+
+    private void Add(Renaming renaming)
+    {
+        if (!_renamings.TryGetValue(renaming.From, out var list)) _renamings[renaming.From] = list = [];
+        list.Add(renaming);
+        HasRenamings = true;
+        SourcesOf(renaming.To).Add(renaming.From);
     }
 
     private void LeadOn(int source, Renaming renaming)

@@ -49,6 +49,9 @@ public sealed class FrozenReplica
     /// <summary>The number of places: that of the keys, unless some are divided.</summary>
     public int PlaceCount { get; }
 
+    /// <summary>In a snapshot: how many places the keys before these have taken. The records count from there.</summary>
+    internal int PlacesBefore { get; init; }
+
     /// <summary>In a backup: how many of the keys are hidden. They are the last ones.</summary>
     internal int RecordCount { get; init; }
 
@@ -90,7 +93,7 @@ public sealed class FrozenReplica
             if (body.Length >= bytesMax) break;
         }
 
-        var chunk = TransferChunk.Write(Transfer, from, next, ids, count, body.Written);
+        var chunk = TransferChunk.Write(Transfer, PlacesBefore + from, PlacesBefore + next, ids, count, body.Written);
         body.Clear();
         if (chunk.Bytes.Length <= 2L * bytesMax) _spareBody = body;
         return (chunk, next);
@@ -105,16 +108,13 @@ public sealed class FrozenReplica
             ? (key, tree, new ReplicaTable(_table))
             : null;
 
-    /// <summary>Builds a chunk without keys. It follows the last one, and makes the receiver expect another place next.</summary>
-    internal Record ContinueAt(int place) => TransferChunk.Write(Transfer, PlaceCount, place, new LocalIds(_table), count: 0, []);
-
     /// <summary>Builds the last record of the transfer, which puts all chunks into effect at once.</summary>
     public Record End()
     {
         var writer = new WireWriter(128);
         writer.WriteByte(Version);
         writer.WriteUInt64(Transfer);
-        writer.WriteCount(PlaceCount);
+        writer.WriteCount(PlacesBefore + PlaceCount);
         Clock.Write(writer);
         writer.WriteCount(IdCompactions.Count);
         foreach (var idCompaction in IdCompactions) writer.WritePrefixed(idCompaction.Bytes.Span);

@@ -30,9 +30,8 @@ internal sealed class IncomingTransfer
         : Progress.Value.NextKey == places && !_hasRepeats ? _keys
         : null;
 
-    /// <summary>The keys that have arrived, to be saved as chunks of the same transfer; null if none is running.</summary>
-    public FrozenReplica? Freeze(ReplicaTable table, KeyPieces pieces) =>
-        Progress is var (transfer, _) && !_hasRepeats ? new FrozenReplica(transfer, DotSet.Empty, table, _keys.Freeze(), pieces, []) : null;
+    /// <summary>The keys that have arrived, to be saved for the same transfer; null if none is running.</summary>
+    public KeyBucket[]? Freeze() => Progress is not null && !_hasRepeats ? _keys.Freeze() : null;
 
     /// <summary>Stages a chunk. Returns null, or why it is refused.</summary>
     public async Sliced<WireError?> Stage(Record record, ReplicaTable table, PendingChanges pending, Slicer slicer)
@@ -60,6 +59,15 @@ internal sealed class IncomingTransfer
             else Load(chunk.Entries);
             Progress = (chunk.Transfer, chunk.Next);
         }
+    }
+
+    /// <summary>Stores a page of a snapshot. It takes no places. A page of another transfer discards the stored keys.</summary>
+    public void Keep(ulong transfer, HashRange range, KeyPage page)
+    {
+        if (Progress?.Transfer != transfer) Discard();
+        _hasRepeats |= !_keys.TryLoad(range, page);
+        Progress ??= (transfer, 0);
+        _staged = Progress.Value;
     }
 
     /// <summary>Forgets the chunks that are not durable.</summary>
@@ -96,13 +104,7 @@ internal sealed class IncomingTransfer
     }
 
     /// <summary>An empty replica adopts the table. A page takes the ends of its keys when it is packed, so they are noted now.</summary>
-    private void NoteEnds(Key key, ItemTree items)
-    {
-        foreach (ref readonly var item in items)
-        {
-            if (item.HasLifespan) _keys.Expiring.Add(key, item.Lifespan.Until);
-        }
-    }
+    private void NoteEnds(Key key, ItemTree items) => _keys.Expiring.Add(key, items.FirstEnd());
 
     private void Discard()
     {

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -44,6 +45,14 @@ internal sealed class OwnDots(DurableState durable, ReplicaId id)
 
         // Peers may have got the aborted dots early. They must not be superseded without their items.
         (Next, Void) = (Floor + 1, DotSet.Empty);
+    }
+
+    /// <summary>Gives the replica the slots of a snapshot. Its id stays.</summary>
+    public void Renumber(ReplicaTable names)
+    {
+        var own = Id;
+        durable.Table.Become(names);
+        Slot = durable.Table.SlotOf(own);
     }
 
     public void Abort()

@@ -1,6 +1,7 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Modules;
 using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Data.Replicas;
@@ -17,6 +18,8 @@ internal sealed class OwnRecords(
     public bool CannotAttribute => !durable.Log.Unlogged.IsEmpty;
 
     public static Record UnconfirmedOf(DotSet dots) => RecordOf(RecordKind.Unconfirmed, dots.Write);
+
+    public static Record NamesOf(ReplicaTable table) => RecordOf(RecordKind.Names, table.Write);
 
     public static Record IdentityOf(ReplicaId id) => RecordOf(RecordKind.Identity, id.Write);
 
@@ -64,6 +67,9 @@ internal sealed class OwnRecords(
             RecordKind.HintsDropped => ReadHintsDropped(ref reader),
             RecordKind.LogState => LogState.Read(ref reader, durable),
             RecordKind.Unconfirmed => ReadUnconfirmed(ref reader),
+            RecordKind.Names => ReadNames(ref reader),
+            RecordKind.Page => StoredKeys.ReadPage(ref reader, incoming),
+            RecordKind.Derived => ReadDerived(ref reader),
             _ => null,
         };
         if (apply is null) reader.Fail("a record that changes the whole replica");
@@ -91,6 +97,27 @@ internal sealed class OwnRecords(
         if (reader.ReadByte() != Version) reader.Fail("a record of version 1");
         var id = ReplicaId.Read(ref reader);
         return () => pending.Own.Assume(id);
+    }
+
+    private Action ReadNames(ref WireReader reader)
+    {
+        if (reader.ReadByte() != Version) reader.Fail("a record of version 1");
+        if (!durable.Clock.IsEmpty || durable.Table.HasRenamings || incoming.Progress is not null) reader.Fail("names for a new replica");
+        var names = ReplicaTable.Read(ref reader);
+        return () => pending.Own.Renumber(names);
+    }
+
+    /// <summary>If no feature knows the form, the record has no effect. The feature then computes its data from the keys.</summary>
+    private Action ReadDerived(ref WireReader reader)
+    {
+        var form = reader.ReadByte();
+        foreach (var module in Catalog.Modules)
+        {
+            if (module.ReadDerived(form, ref reader, durable) is { } add) return add;
+        }
+
+        reader.ReadBytes(reader.Remaining);
+        return static () => { };
     }
 
     private Action ReadUnconfirmed(ref WireReader reader)

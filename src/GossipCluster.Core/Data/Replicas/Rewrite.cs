@@ -11,8 +11,7 @@ namespace GossipCluster.Core.Data.Replicas;
 /// </summary>
 /// <remarks>
 /// A rewrite needs a second table of keys, and restarts audits. An empty replica adopts the table of a snapshot or transfer as it is,
-/// because a join would unpack and pack every key a second time. Storing the pages themselves would be quicker still, but would make their
-/// layout in memory a format that every later release must read.
+/// because a join would unpack and pack every key a second time.
 /// </remarks>
 public sealed class Rewrite
 {

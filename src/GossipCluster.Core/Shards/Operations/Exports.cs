@@ -14,7 +14,7 @@ namespace GossipCluster.Core.Shards.Operations;
 
 /// <summary>A part of an exported replica.</summary>
 /// <param name="Export">The number of the export, to ask for the next part.</param>
-/// <param name="Leaves">The hashes of all leaves of the replica's hash tree at that moment. Equal hashes mean equal keys and values.</param>
+/// <param name="Leaves">A hash for each of the replica's ranges of keys. Equal hashes mean equal keys and values.</param>
 /// <param name="Changed">The leaves whose keys the export contains.</param>
 /// <param name="KeyCount">How many keys the export contains.</param>
 /// <param name="Chunk">Some keys; null if the part has none, or one large key.</param>
@@ -206,7 +206,7 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         public bool HasReplied { get; set; }
 
         /// <summary>True once the state has been captured.</summary>
-        public bool IsFreezing => !Leaves.IsDefault;
+        public bool IsFreezing { get; private set; }
 
         /// <summary>The state; null until its keys are selected.</summary>
         public FrozenReplica? Frozen { get; private set; }
@@ -219,9 +219,11 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         public async Sliced Freeze(Slicer slicer)
         {
             MayBeTorn = Cut.IsUnconfirmed;
-            Leaves = [.. Hosted.Replica.HashTree.Leaves];
+            IsFreezing = true;
+            var view = Hosted.Replica.Snapshots.ForBackup();
+            Leaves = await view.HashLeaves(slicer);
             Changed = [.. Enumerable.Range(0, Leaves.Length).Where(leaf => known.IsEmpty ? Leaves[leaf] != 0 : Leaves[leaf] != known[leaf])];
-            Frozen = await Hosted.Replica.Snapshots.FreezeVisible(Number, Changed.ToHashSet(), slicer, IsRecord);
+            Frozen = await view.Select(Number, Changed.ToHashSet(), slicer, IsRecord);
         }
     }
 }
