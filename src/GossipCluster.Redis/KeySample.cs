@@ -45,7 +45,9 @@ public static class KeySample
             var entries = replica.Keys.Walk(position, out _, out var next);
             foreach (var found in Shuffle(entries.Select(entry => entry.Key).Where(other => other != key.Key), key.Key, key))
             {
-                var view = new KeyView(replica.TreeOf(found), replica.Table, key.Now);
+                if (await replica.Load(found, key.Slicer) is not { } items) continue;
+
+                var view = new KeyView(items, replica.Table, key.Now);
                 if (view.Type is not null) return RedisReply.Of(RedisText.FromStored(found.NameBytes.ToArray()));
             }
 

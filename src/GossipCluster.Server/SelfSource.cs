@@ -1,6 +1,7 @@
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Metadata;
+using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Node.Http.Admin;
@@ -41,7 +42,7 @@ internal sealed class SelfSource : ISelfSource
         MachineTime = DateTimeOffset.UtcNow,
         UsesClusterTime = _clock.MachineAhead is not null,
         StartedOutsideRing = _directory.StartedOutsideRing,
-        Disk = Disk(),
+        Disk = DiskReserve.Measure(_facts.DataFolder),
         MemoryPercent = HeapUse.OfProcess.Percent,
         LogShortenedAt = DataDirectory.LogShortenedAt(_facts.DataFolder),
     };
@@ -51,18 +52,4 @@ internal sealed class SelfSource : ISelfSource
         options.Seeds is not [var first, ..] || AddressOf(first).Equals(AddressOf(options.Remote), StringComparison.OrdinalIgnoreCase);
 
     private static string AddressOf(string text) => HostPort.TryParse(text, out var address) ? address.ToString() : text;
-
-    private (long Free, long Total)? Disk()
-    {
-        try
-        {
-            var drive = new DriveInfo(_facts.DataFolder);
-            return (drive.AvailableFreeSpace, drive.TotalSize);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
-        {
-            // On Windows, DriveInfo accepts only paths that begin with a drive letter.
-            return null;
-        }
-    }
 }

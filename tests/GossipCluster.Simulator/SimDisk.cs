@@ -19,6 +19,9 @@ internal sealed class SimDisk(int partitions)
     /// <summary>The facts that the shard stores in addition to its replicas.</summary>
     public Dictionary<string, ReadOnlyMemory<byte>> Facts { get; private init; } = [];
 
+    /// <summary>The items of cold keys.</summary>
+    public Cold.SimRowFile Rows { get; private init; } = new();
+
     /// <summary>The last id of the node; null on an empty disk.</summary>
     public ReplicaId? Id { get; set; }
 
@@ -28,7 +31,7 @@ internal sealed class SimDisk(int partitions)
     public SimDisk Copy()
     {
         var facts = new Dictionary<string, ReadOnlyMemory<byte>>(Facts);
-        var copy = new SimDisk(Log.Length) { Id = Id, Facts = facts, IsKnownAsOldCopy = IsKnownAsOldCopy };
+        var copy = new SimDisk(Log.Length) { Id = Id, Facts = facts, IsKnownAsOldCopy = IsKnownAsOldCopy, Rows = Rows.Copy() };
         for (var i = 0; i < Log.Length; i++)
         {
             copy.Log[i].AddRange(Log[i]);
@@ -51,7 +54,7 @@ internal sealed class SimDisk(int partitions)
 
     public Replica Recover(List<IReadOnlyList<Record>> log, ReplicaOptions options)
     {
-        var replica = new Replica(Id ?? new ReplicaId(NodeName.Of("nobody"), 1), options);
+        var replica = new Replica(Id ?? new ReplicaId(NodeName.Of("nobody"), 1), options with { RowFile = Rows });
         foreach (var batch in log)
         {
             foreach (var record in batch) Check.That(replica.Stage(record, out var error), $"recovery: {error}");

@@ -33,6 +33,7 @@ internal sealed partial class SimNode
     /// <summary>Replaces each log by a snapshot.</summary>
     public void SaveSnapshots()
     {
+        _saving = null;
         for (var i = 0; i < Protocols.Length; i++)
         {
             if (Shard.Parts.Replicas.Find(AddressOf(i)) is null) continue;

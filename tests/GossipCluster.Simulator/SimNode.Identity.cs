@@ -22,8 +22,14 @@ internal sealed partial class SimNode
         var decidingRules = new Decisions.SimDecidingRules(deciding);
         var features = world.Plan.Replica.Features.With(world.Plan.Buckets ?? decidingRules.Buckets);
         foreach (var rules in SimFeature.Current.RulesFor(world)) features = features.With(rules);
-        var ofReplicas = world.Plan.Replica with { Features = features };
-        var options = world.Plan.Shard with { Replica = world.Plan.Shard.Replica with { Features = features } };
+        var coldRules = new Cold.SimColdRules(world.Plan.ColdMutant, world.ColdRandom);
+        var ofReplicas = world.Plan.Replica with { Features = features, ColdRules = coldRules };
+        var rowFile = world.Plan.Cools ? Disk.Rows : null;
+        var options = world.Plan.Shard with
+        {
+            Replica = world.Plan.Shard.Replica with { Features = features, ColdRules = coldRules, RowFile = rowFile },
+        };
+        StartCold();
         _context = new ShardContext(Name, 0, 1, options, this, () =>
             world.Clock(this), world.Random64) { Now = world.Now, Rules = new SimRules(world, this) };
         Journal.MayStopVoting |= deciding != Decisions.DecidingMutant.None;

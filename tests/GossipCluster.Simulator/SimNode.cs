@@ -164,6 +164,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
         if (!IsAlive) return;
         Shard.Now = world.Now;
         world.ChangeMemoryOf(this);
+        ChangeColdKeys();
 
         // Packing can make room for hints between two checks.
         if (_fullChecks > 0 && Shard.Parts.Hints.Progress.Bytes < world.Plan.Shard.Repair.HintBytesMax) _fullChecks = 0;

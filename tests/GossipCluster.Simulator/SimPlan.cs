@@ -101,6 +101,15 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if replicas pack their keys at random moments.</summary>
     public bool Packs { get; init; } = Seed % 17 < 9;
 
+    /// <summary>True if nodes write snapshots at random moments, in which random keys become cold. Their loads are late or fail.</summary>
+    public bool Cools { get; init; }
+
+    /// <summary>True if some rows of cold keys stay unreadable until the faults end.</summary>
+    public bool DamagesRows { get; init; }
+
+    /// <summary>The rule of cold keys that is broken, or none.</summary>
+    public Cold.ColdMutant ColdMutant { get; init; }
+
     /// <summary>True if the memory of nodes is short or full now and then.</summary>
     public bool FillsMemory { get; init; }
 
@@ -250,6 +259,8 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
             RetryWindow = (seed / 16 % 4) switch { 0 => TimeSpan.FromMilliseconds(100), 1 => TimeSpan.FromSeconds(1), _ => null },
             SendsEarly = seed % 11 >= 3,
             HasStallingDisks = seed % 17 >= 14,
+            Cools = seed % 23 >= 11 && mutant == Mutant.None,
+            DamagesRows = seed % 23 >= 19,
             FillsMemory = seed % 19 >= 16,
             TurnTime = seed % 7 < 3 ? TimeSpan.FromMilliseconds(seed % 7) : null,
             SliceInterval = seed % 10 == 7 ? TimeSpan.FromMilliseconds(1) : null,

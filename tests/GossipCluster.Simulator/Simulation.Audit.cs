@@ -4,6 +4,7 @@ using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Operations;
 using GossipCluster.Simulation.Tests.Checks;
+using GossipCluster.Simulation.Tests.Cold;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -67,7 +68,7 @@ internal sealed partial class Simulation
             foreach (var node in primaries)
             {
                 Check.That(
-                    node.Protocols[partition].Replica.HashTree.Root == primaries[0].Protocols[partition].Replica.HashTree.Root,
+                    node.Protocols[partition].Replica.RootWithColdKeys() == primaries[0].Protocols[partition].Replica.RootWithColdKeys(),
                     $"{node.Name} has another audit root after the repair");
             }
         }

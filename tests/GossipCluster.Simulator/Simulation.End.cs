@@ -5,6 +5,7 @@ using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Rounds;
 using GossipCluster.Simulation.Tests.Checks;
+using GossipCluster.Simulation.Tests.Cold;
 
 namespace GossipCluster.Simulation.Tests;
 
@@ -135,7 +136,7 @@ internal sealed partial class Simulation
             {
                 var peer = other.Protocols[partition].Replica;
                 Check.That(peer.Log.Holes == 0, $"the log of {other.Name} has holes");
-                Check.That(peer.HashTree.Root == replica.HashTree.Root, $"equal clocks, different audit roots: {primaries[0].Name} {other.Name}");
+                Check.That(peer.RootWithColdKeys() == replica.RootWithColdKeys(), $"equal clocks, different audit roots: {primaries[0].Name} {other.Name}");
 
                 // Nodes do not agree exactly when a key expires.
                 foreach (var key in _keys.Where(key => !Expires(key))) Check.That(Render(peer.Read(key)) == Render(replica.Read(key)), $"equal clocks, different values of {key}");

@@ -7,6 +7,12 @@ internal sealed partial class Simulation
 {
     private Random MemoryRandom => field ??= new Random(~Plan.Seed);
 
+    /// <summary>Decides which keys become cold, and what happens to their loads.</summary>
+    public Random ColdRandom => field ??= new Random(Plan.Seed ^ 0x0C01D);
+
+    /// <summary>True once the faults have ended.</summary>
+    public bool IsCalm => _calm;
+
     /// <summary>Called before each input of a node.</summary>
     public void ChangeMemoryOf(SimNode node)
     {

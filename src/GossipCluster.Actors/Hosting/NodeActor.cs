@@ -14,8 +14,10 @@ using GossipCluster.Actors.Removal;
 using GossipCluster.Actors.Shards;
 using GossipCluster.Actors.Storage;
 using GossipCluster.Actors.Storage.Service;
+using GossipCluster.Actors.Storage.Sqlite;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Actors.Hosting;
 
@@ -47,6 +49,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private readonly NodeName _self;
     private readonly NodeMetrics _metrics;
     private readonly Queue<long> _fullRestarts = new();
+    private ShardOptions? _shardOptions;
     private IActorRef _storage = ActorRefs.Nobody;
     private IActorRef _links = ActorRefs.Nobody;
     private IActorRef _metadata = ActorRefs.Nobody;
@@ -132,7 +135,9 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
             return;
         }
 
-        _storage = StartPart(StorageActor.CreateProps(_parts.Storage, _parts.Shards.Replica), "storage", loop: 0);
+        var rowFile = _parts.Storage.Provider == StorageProvider.Sqlite ? new SqliteRowFile(_parts.Storage) : null;
+        _shardOptions = _parts.Shards with { Replica = _parts.Shards.Replica with { RowFile = rowFile } };
+        _storage = StartPart(StorageActor.CreateProps(_parts.Storage, _shardOptions.Replica), "storage", loop: 0);
         _storage.Tell(StorageProtocol.Recover.Instance);
         _parts.Store.UseStorage(_storage);
         Publish();
@@ -218,7 +223,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
             .. Enumerable.Range(0, count).Select(index =>
             {
                 var props = ShardActor.CreateProps(
-                    _self, index, count, _parts.Shards, _storage, _links, _parts.Clock, _parts.Store.Profile);
+                    _self, index, count, _shardOptions!, _storage, _links, _parts.Clock, _parts.Store.Profile);
                 var shard = StartPart(props, $"shard-{index}", loop: index);
                 shard.Tell(adopt);
                 return shard;
@@ -295,6 +300,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
     private void SetDiskState(StorageProtocol.DiskState disk)
     {
         _readiness.DiskTrouble = disk.Sentence;
+        _readiness.IsDiskShort = disk.Room != DiskRoom.Enough;
         if (!_shards.IsEmpty) _metadata.Tell(disk);
         Publish();
     }

@@ -35,6 +35,9 @@ internal sealed class NodeReadiness(LocalNode node)
     /// <summary>Why the disk accepts no writes, as a sentence; empty if it does.</summary>
     public string DiskTrouble { get; set; } = string.Empty;
 
+    /// <inheritdoc cref="NodeStatus.IsDiskShort"/>
+    public bool IsDiskShort { get; set; }
+
     /// <summary>True from the moment in which the node may accept requests. It stays true when peers become unreachable later.</summary>
     public bool IsReady { get; private set; }
 
@@ -78,6 +81,7 @@ internal sealed class NodeReadiness(LocalNode node)
         {
             HasLeft = View is { HasLeft: true },
             DiskTrouble = DiskTrouble,
+            IsDiskShort = IsDiskShort,
             Reachable = [.. _reachable.Select(peer => peer.Text)],
             LostAt = _lostAt,
         };

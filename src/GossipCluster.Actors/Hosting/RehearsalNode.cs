@@ -64,7 +64,7 @@ internal sealed class RehearsalNode : IOutboxSink, ISyncEffects
         foreach (var staged in batches) _rehearsal.Post(() => Do(shard => shard.Durable(staged.Replica, staged.Batch, position: 0)));
     }
 
-    void IOutboxSink.Put(StorageProtocol.PutFact fact)
+    void IOutboxSink.TellStorage(object message)
     {
         // Facts matter only after a restart.
     }

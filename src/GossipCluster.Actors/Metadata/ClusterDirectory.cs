@@ -120,6 +120,8 @@ public sealed class ClusterDirectory : ISchema
         var tooNew = added.Where(name => IndexList.NeedsOf(name) is { } needed && !AllNodesCan(needed)).Select(name => $"The index {name}");
         var setsBudget = !change.IsOnlyOfIndexes && change.Type.Properties.ScanBudget != BucketProperties.ScanBudgetDefault;
         if (setsBudget && !AllNodesCan(Capability.FreeQueries)) tooNew = ["The property scan_budget"];
+        var setsStorage = !change.IsOnlyOfIndexes && change.Type.Properties.IsOnDisk;
+        if (setsStorage && !AllNodesCan(Capability.ValuesOnDisk)) tooNew = ["The property storage"];
         return tooNew.FirstOrDefault() is { } what
             ? ValueTask.FromResult(new SchemaReply($"{what} needs this version on all nodes.", Nodes: 0))
             : ChangeSchemaAsync(new MetadataProtocol.PutType(change), cancel);
@@ -253,6 +255,7 @@ public sealed class ClusterDirectory : ISchema
             FirstRegion = table.DefaultHome(),
             HasOtherSeeds = HasOtherSeeds,
             EvictingTypes = [.. schema.All.Where(type => type.Properties.Evict).Select(type => type.Name)],
+            DiskTypes = [.. schema.All.Where(type => type.Properties.IsOnDisk).Select(type => type.Name)],
             AtomicTypes = [.. schema.All.Where(type => type.IsAtomic).Select(type => (type.Name, type.N))],
             Indexes = [.. schema.All.SelectMany(type => type.Indexes)],
             HasLeft = showsRing && table.StandingOf(View.Self) == RingStanding.Left,

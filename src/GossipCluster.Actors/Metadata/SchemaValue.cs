@@ -16,7 +16,7 @@ namespace GossipCluster.Actors.Metadata;
 /// Version 8, of both, adds flags for <c>decide=all</c> and <c>multi=one-key</c>. In a bucket, 0 follows the type, 1 is on, 2 is off.
 /// Version 9 is that of an atomic type, with the fields of version 8.
 /// Version 10 is that of a type with indexes: the fields of version 8, a flag for an atomic type, and the names of the indexes.
-/// Version 11 adds the budget of scans, if that is not the default.
+/// Version 11 adds the budget of scans, if that is not the default. Version 12 is that of a type whose values are on disk.
 /// Properties: eight quorum values and flags, then the HLL precision. Quorum values are stored as clients write them, because <c>quorum</c> must not become a number.
 /// </remarks>
 internal static class SchemaValue
@@ -34,13 +34,15 @@ internal static class SchemaValue
     private const byte AtomicVersion = 9;
     private const byte IndexesVersion = 10;
     private const byte BudgetVersion = 11;
+    private const byte DiskVersion = 12;
     private const int WordBytesMax = 32;
     private const byte Inherited = 0, On = 1, Off = 2;
 
     public static byte[] Of(BucketType type)
     {
         var (priority, retired, retryWindow) = (type.Properties.Priority, type.Properties.Retired, type.Properties.RetryWindow);
-        var version = type.Properties.ScanBudget != BucketProperties.ScanBudgetDefault ? BudgetVersion
+        var version = type.Properties.IsOnDisk ? DiskVersion
+            : type.Properties.ScanBudget != BucketProperties.ScanBudgetDefault ? BudgetVersion
             : !type.Properties.Indexes.Names.IsEmpty ? IndexesVersion
             : type.IsAtomic ? AtomicVersion
             : HasDecisionFlags(type.Properties) ? DecisionsVersion
@@ -84,7 +86,7 @@ internal static class SchemaValue
     {
         var reader = new WireReader(value);
         var version = reader.ReadByte();
-        if (version is < Version or > BudgetVersion) reader.Fail("a bucket type of version 1 to 11");
+        if (version is < Version or > DiskVersion) reader.Fail("a bucket type of version 1 to 12");
         var dataType = (DataType)reader.ReadByte();
         if (!Enum.IsDefined(dataType)) reader.Fail("a data type");
         var n = reader.ReadInt(QuorumProperties.NMax, "an n_val");
@@ -101,6 +103,7 @@ internal static class SchemaValue
         var isAtomic = version >= IndexesVersion ? ReadFlag(ref reader) : version == AtomicVersion;
         if (version >= IndexesVersion) properties = properties with { Indexes = IndexList.Form.Read(ref reader) };
         if (version >= BudgetVersion) properties = properties with { ScanBudget = reader.ReadInt(int.MaxValue, "the budget of scans") };
+        properties = properties with { IsOnDisk = version == DiskVersion };
         return reader.AtEnd && properties.Quorums.Validate(n).Count == 0 && properties.Indexes.ConflictWith(dataType) is null
             ? new BucketType(name, dataType, n, properties) { IsAtomic = isAtomic }
             : null;

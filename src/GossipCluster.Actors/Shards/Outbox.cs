@@ -27,11 +27,14 @@ internal sealed class Outbox : IShardEffects
     private readonly List<(NodeName To, Lane Lane, PooledBytes Run)> _fullRuns = [];
     private readonly Dictionary<(NodeName To, Lane Lane), PooledBytes> _runs = [];
     private readonly ImmutableArray<StagedBatch>.Builder _batches = ImmutableArray.CreateBuilder<StagedBatch>(64);
-    private readonly List<StorageProtocol.PutFact> _facts = [];
     private readonly List<RepairReport> _reports = [];
+    private readonly List<object> _forStorage = [];
     private readonly Dictionary<(NodeName To, ulong Call), ActivityContext> _traces = [];
 
-    public bool IsEmpty => _runs.Count == 0 && _fullRuns.Count == 0 && _batches.Count == 0 && _facts.Count == 0 && _reports.Count == 0;
+    public bool IsEmpty => _runs.Count == 0 && _fullRuns.Count == 0 && _batches.Count == 0 && _forStorage.Count == 0 && _reports.Count == 0;
+
+    /// <summary>Begins a load at once, because nothing is gained by gathering them. Null if no key can be cold.</summary>
+    public Action<RowLoad>? BeginLoad { get; set; }
 
     public JoinTraces Joins { get; } = new();
 
@@ -49,7 +52,14 @@ internal sealed class Outbox : IShardEffects
 
     public void Persist(ReplicaAddress replica, Batch batch) => _batches.Add(new StagedBatch(replica, batch));
 
-    public void PutFact(string name, ReadOnlyMemory<byte> value) => _facts.Add(new StorageProtocol.PutFact(name, value));
+    public void PutFact(string name, ReadOnlyMemory<byte> value) => _forStorage.Add(new StorageProtocol.PutFact(name, value));
+
+    public void AskForSnapshot(ReplicaAddress replica) => _forStorage.Add(new StorageProtocol.AskForSnapshot(replica));
+
+    public void SweepRows(ReplicaAddress replica, long set, IReadOnlyList<long> needed) =>
+        _forStorage.Add(new StorageProtocol.SweepRows(replica, set, needed));
+
+    public void Load(RowLoad load) => BeginLoad!(load);
 
     public void Report(RepairReport report) => _reports.Add(report);
 
@@ -78,8 +88,8 @@ internal sealed class Outbox : IShardEffects
     public void Flush(IOutboxSink sink)
     {
         if (_batches.Count > 0) sink.Append(_batches.DrainToImmutable());
-        foreach (var fact in _facts) sink.Put(fact);
-        _facts.Clear();
+        foreach (var message in _forStorage) sink.TellStorage(message);
+        _forStorage.Clear();
         foreach (var (to, lane, run) in _fullRuns) sink.Send(to, lane, run);
         _fullRuns.Clear();
         foreach (var ((to, lane), run) in _runs) sink.Send(to, lane, run);
@@ -133,7 +143,7 @@ internal interface IOutboxSink
     void Append(ImmutableArray<StagedBatch> batches);
 
     /// <summary>A fact for the storage.</summary>
-    void Put(StorageProtocol.PutFact fact);
+    void TellStorage(object message);
 
     /// <summary>Messages for the links, which then own the bytes.</summary>
     void Send(NodeName to, Lane lane, PooledBytes run);

@@ -9,7 +9,9 @@ using GossipCluster.Actors.Membership;
 using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Profiling;
 using GossipCluster.Actors.Storage;
+using GossipCluster.Actors.Storage.Sqlite;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Upkeep;
@@ -67,6 +69,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         _metrics = new ShardMetrics(index);
         _shard = CreateShard(self, index, count, options, _outbox, clock, _log);
         _outbox.Recorder = new RequestRecorder(profile, _shard.Clock);
+        _outbox.BeginLoad = Load;
         _inbox = new ShardInbox(_shard, _outbox, HeapUse.OfProcess);
         _memory = new ShardMemory(_shard, HeapUse.OfProcess, _log);
         Become(Recovering);
@@ -187,7 +190,11 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         On<ShardCommand>(command => command.Run(_shard));
         On<FeedCommand>(command => command.Run(_shard.Parts.Subscriptions));
         On<StorageProtocol.NotDurable>(NotDurable);
-        On<StorageProtocol.DiskState>(disk => _shard.SeeDisk(disk.TakesWrites, disk.Sentence));
+        On<StorageProtocol.DiskState>(disk =>
+        {
+            _shard.SeeDisk(disk.TakesWrites, disk.Sentence);
+            _memory.IsDiskFull = disk.Room == DiskRoom.Full;
+        });
         On<ViewChanged>(changed => See(changed.View));
         On<LinkProtocol.ReachabilityChanged>(changed => _shard.SeeReachability(changed.Node, changed.IsReachable));
         On<ShardProtocol.Assume>(assume => _shard.Parts.Replicas.Assume(_ownIdentity ?? assume.Identity));
@@ -205,8 +212,9 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
         var snapshots = _shard.Parts.Snapshots;
         Receive<StorageProtocol.SnapshotWanted>(m => Save(m.Replica, m.Set, snapshots.Begin(m.Replica, m.Set, m.ChunkBytesMax)));
-        Receive<StorageProtocol.SnapshotChunkSaved>(m => Save(m.Replica, m.Set, snapshots.Continue(m.Replica, m.Set, m.Index)));
+        On<StorageProtocol.SnapshotChunkSaved>(m => Save(m.Replica, m.Set, snapshots.Continue(m.Replica, m.Set, m.Index)));
         Receive<StorageProtocol.SnapshotDropped>(m => snapshots.Drop(m.Replica, m.Set));
+        On<RowsLoaded>(loaded => _shard.Parts.Rows.End(loaded.Load, loaded.Reads));
         Receive<StorageProtocol.FactPut>(_ => { });
         Receive<StorageProtocol.FactNotPut>(not => _log.Warning(
             "The fact {Name} was not written: {Reason}. Some replicas will be compared again after the next restart. "
@@ -315,6 +323,12 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         _shard.See(view);
     }
 
+    private void Load(RowLoad load)
+    {
+        var self = Self;
+        ((SqliteRowFile)_options.Replica.RowFile!).Read(load.Numbers, reads => self.Tell(new RowsLoaded(load, reads), ActorRefs.NoSender));
+    }
+
     private void Save(ReplicaAddress replica, long set, SnapshotPart? part)
     {
         // An unfinished part is requested again in the same way as the storage requested it.
@@ -334,7 +348,7 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
 
     void IOutboxSink.Append(ImmutableArray<StagedBatch> batches) => _storage.Tell(new StorageProtocol.Append(batches, _notDurableSeen));
 
-    void IOutboxSink.Put(StorageProtocol.PutFact fact) => _storage.Tell(fact);
+    void IOutboxSink.TellStorage(object message) => _storage.Tell(message);
 
     void IOutboxSink.Send(NodeName to, Lane lane, PooledBytes run) => _links.Tell(new LinkProtocol.SendRun(to, lane, run));
 
@@ -343,6 +357,9 @@ internal sealed class ShardActor : ReceiveActor, IWithTimers, IWithStash, IOutbo
         _unsent.Enqueue(report);
         SendReports();
     }
+
+    /// <summary>From a reader of rows. After a restart, the shard does not know the load, and ignores it.</summary>
+    private sealed record RowsLoaded(RowLoad Load, RowRead[] Reads) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     /// <summary>A message of the actor to itself.</summary>
     private sealed class Due : INoSerializationVerificationNeeded, IDeadLetterSuppression

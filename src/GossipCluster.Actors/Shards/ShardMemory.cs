@@ -28,6 +28,9 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
     private TimeSpan _collectsAt;
     private TimeSpan _reportsAt;
 
+    /// <inheritdoc cref="MemoryUse.IsDiskFull"/>
+    public bool IsDiskFull { get; set; }
+
     public void Report()
     {
         var before = _reported;
@@ -44,7 +47,7 @@ internal sealed class ShardMemory(Shard shard, HeapUse heap, ILoggingAdapter log
         }
 
         _reportsAt = _use.UsedBytes < _use.LimitBytes / 4 ? shard.Now + AmpleInterval : TimeSpan.Zero;
-        shard.SeeMemory(_use);
+        shard.SeeMemory(_use with { IsDiskFull = IsDiskFull });
         var reclaiming = shard.Parts.Reclaiming;
         reclaiming.Evict(excess);
         ReclaimedKeys.OfProcess.Add(reclaiming.Evicted - _reclaimed.Evicted, reclaiming.Expired - _reclaimed.Expired);

@@ -30,6 +30,13 @@ internal sealed class ShardMetrics : IDisposable
         Count("replicas.woken", "{request}", counts => counts.Woken, "Waiting requests that were decided again after a change.");
         Count("replicas.refused", "{message}", counts => counts.RecordsRefused + counts.Malformed, "Messages and records from peers that were malformed or refused.");
         Count("replicas.overflowed", "{input}", counts => counts.Overflowed, "Inputs that were dropped because a replica was busy and its queue was full.");
+        Gauge("cold.keys", "{key}", counts => counts.ColdKeys, "Keys whose values are on disk instead of in memory.");
+        Gauge("cold.stored", "By", counts => counts.ColdBytes, "Size of the values that are on disk instead of in memory.");
+        Gauge("cold.cache", "By", counts => counts.RowCacheBytes, "Memory that recently used values from disk take.");
+        Count("cold.reads", "{value}", counts => counts.RowReads, "Values that were read from disk.");
+        Count("cold.reads.blocking", "{value}", counts => counts.RowReadsBlocking, "Reads from disk for which a whole shard has waited.");
+        Count("cold.reads.failed", "{value}", counts => counts.RowReadsFailed, "Reads from disk that were late or have found damage.");
+        Gauge("cold.lost", "{key}", counts => counts.LostRows, "Keys whose values are damaged on this disk, and wait for their repair.");
         Gauge("indexes.entries", "{entry}", counts => counts.IndexEntries, "Entries in the indexes of all replicas.");
         Gauge("indexes.held", "By", counts => counts.IndexBytes, "Approximate memory that indexes use.");
         Gauge("indexes.unbuilt", "{index}", counts => counts.IndexesUnbuilt, "Indexes of replicas that cannot answer queries yet.");

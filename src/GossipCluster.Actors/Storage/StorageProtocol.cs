@@ -122,7 +122,7 @@ public static class StorageProtocol
     /// <param name="Replica">The replica.</param>
     /// <param name="Set">The number from <see cref="SnapshotWanted"/>.</param>
     /// <param name="Index">Counts the chunks from 0.</param>
-    /// <param name="Records">Rebuild the replica if they are staged in order, one for each batch, into an empty one.</param>
+    /// <param name="Records">Rebuild the replica if they are staged in order, one for each batch, into an empty one. Rows are not staged, but go into their own file.</param>
     /// <param name="Position">The snapshot holds everything up to here: the position of the last <see cref="Durable"/>, or of <see cref="Recovered"/>, that the shard had applied when it began.</param>
     /// <param name="IsLast">The snapshot is complete.</param>
     public sealed record SnapshotChunk(
@@ -133,6 +133,12 @@ public static class StorageProtocol
 
     /// <summary>The snapshot was given up. The storage requests another one later.</summary>
     public sealed record SnapshotDropped(ReplicaAddress Replica, long Set) : INoSerializationVerificationNeeded;
+
+    /// <summary>From a shard: a snapshot of this replica would free memory or rows. No answer.</summary>
+    public sealed record AskForSnapshot(ReplicaAddress Replica) : INoSerializationVerificationNeeded;
+
+    /// <summary>From a shard, after each complete snapshot: delete the replica's rows up to that snapshot, except these. No answer.</summary>
+    public sealed record SweepRows(ReplicaAddress Replica, long Set, IReadOnlyList<long> Needed) : INoSerializationVerificationNeeded;
 
     /// <summary>From a purge: leave no trace of earlier snapshots and events. Answered by <see cref="FilesRewritten"/>.</summary>
     public sealed record RewriteFiles : INoSerializationVerificationNeeded
@@ -148,7 +154,11 @@ public static class StorageProtocol
     /// <summary>On the event stream: whether the disk takes writes. While it does not, shards refuse writes and still serve reads.</summary>
     /// <param name="TakesWrites">False while the database fails, a write is overdue, or too many bytes wait.</param>
     /// <param name="Sentence">The reason, for people.</param>
-    public sealed record DiskState(bool TakesWrites, string Sentence) : INoSerializationVerificationNeeded;
+    public sealed record DiskState(bool TakesWrites, string Sentence) : INoSerializationVerificationNeeded
+    {
+        /// <summary>How much room is left for values on disk.</summary>
+        public DiskRoom Room { get; init; }
+    }
 
     /// <summary>From the node when it stops: write what is pending, then close. Answered by <see cref="Closed"/>.</summary>
     public sealed record Close : INoSerializationVerificationNeeded

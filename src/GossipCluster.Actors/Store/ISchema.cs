@@ -129,6 +129,8 @@ public sealed record BucketType(string Name, DataType DataType, int N, BucketPro
         if (properties.Indexes.ConflictWith(DataType) is { } conflict) yield return ("indexes", conflict);
         else if (!IsAtomic && properties.Indexes.Names.Any(IndexDefinition.IsUnique))
             yield return ("indexes", "can be unique only in an atomic type. Elsewhere, both sides of a split could take the same value");
+        if (properties.IsOnDisk && DataType == DataType.Limit) yield return ("storage", "is always 'memory' for limits");
+        if (properties.IsOnDisk && properties.Evict) yield return ("storage", "is always 'memory' with evict, which frees memory itself");
         if (!IsAtomic) yield break;
         if (DataType == DataType.Limit) yield return ("atomic", "is not for limits, which never decide");
         if (properties.Evict) yield return ("evict", "would delete single keys of a transaction in an atomic type");
@@ -210,6 +212,10 @@ public sealed record BucketProperties(QuorumProperties Quorums, int HllPrecision
     /// <summary>The most documents that a query may read for one answer if no index fits it. Only that of the bucket type counts.</summary>
     /// <value>0 or more. Default: 100,000.</value>
     public int ScanBudget { get; init; } = ScanBudgetDefault;
+
+    /// <summary>True if nodes keep only the recently used values in memory: <c>storage=disk</c>. Belongs to the type.</summary>
+    /// <value>Not for limits, and not with <see cref="Evict"/>. Default: false.</value>
+    public bool IsOnDisk { get; init; }
 
     /// <summary>The default of <see cref="ScanBudget"/>.</summary>
     public const int ScanBudgetDefault = 100_000;

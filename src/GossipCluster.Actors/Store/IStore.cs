@@ -68,6 +68,9 @@ public sealed record NodeStatus(string Name, bool RingKnown, bool Recovered, str
     /// </summary>
     public string DiskTrouble { get; init; } = string.Empty;
 
+    /// <summary>True if the node has values on disk, and so little room there that it refuses writes that add data.</summary>
+    public bool IsDiskShort { get; init; }
+
     /// <summary>All other nodes that are reachable by link, whether they are ring members or not.</summary>
     public ImmutableHashSet<string> Reachable { get; init; } = [];
 

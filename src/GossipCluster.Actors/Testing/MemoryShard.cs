@@ -77,7 +77,7 @@ internal sealed class MemoryShard : MinimalActorRef, IOutboxSink
         foreach (var staged in batches) TellInternal(staged, this);
     }
 
-    void IOutboxSink.Put(StorageProtocol.PutFact fact)
+    void IOutboxSink.TellStorage(object message)
     {
         // Facts matter only after a restart.
     }

@@ -58,7 +58,7 @@ internal sealed class Shard
     public bool HasRequests => _shard.RequestCount > 0 || Parts.Listing.IsBusy;
 
     /// <summary>True while long work is done in slices. Then <see cref="SlicedWork.Step()"/> should run between other inputs.</summary>
-    public bool HasSlices => Parts.Work.IsBusy;
+    public bool HasSlices => Parts.Work.CanStep;
 
     /// <summary>True if <see cref="EndTurn"/> has something to do.</summary>
     public bool HasOpenTurn => _shard.AtEndOfTurn.Count > 0;

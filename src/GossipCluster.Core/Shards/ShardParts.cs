@@ -33,7 +33,8 @@ internal sealed class ShardParts
         var relay = Add(new RegionRelay(shard));
         var pacing = Add(new RepairPacing(shard));
         var inquiries = Add(new Inquiries(shard));
-        Replicas = Add(new HostedReplicas(shard, hintRoom, pacing, inquiries));
+        Rows = Add(new RowLoads(shard));
+        Replicas = Add(new HostedReplicas(shard, hintRoom, pacing, inquiries, Rows));
         Holdings = Add(new Holdings(shard, Replicas));
         Room = Add(new PrimaryRoom(shard, Replicas));
         Work = Add(new SlicedWork(shard, Replicas));
@@ -59,7 +60,10 @@ internal sealed class ShardParts
         var pulls = Add(new ContextPulls(shard, Room));
         var holds = Add(new KeyHolds(shard, Replicas, Running));
         Admission[] admissions =
-            [holds, Add(new KeyTurns(shard)), Decisions, barriers, comparisons, pulls, Add(new LimitAdmission(shard, tenures, Escrow))];
+        [
+            holds, Add(new KeyTurns(shard)), Add(new RowAdmission(shard)), Decisions, barriers, comparisons, pulls,
+            Add(new LimitAdmission(shard, tenures, Escrow)),
+        ];
         Add(new BarrierAnswers(shard, Replicas));
         var copies = Add(new OutgoingCopies(shard));
         Add(new EarlyCopies(shard, Replicas, Running));
@@ -83,7 +87,9 @@ internal sealed class ShardParts
         Add(new StalledTransfers(shard, Replicas));
         var oldSlots = Add(new OldSlots(shard, Replicas, ballots));
         Purges = Add(new Purges(shard, Replicas, Work, oldSlots, Add(new Rewrites(shard, Work, Requests))));
-        Snapshots = new Snapshots(Replicas);
+        Cold = Add(new ColdKeys(shard, Replicas, Work, Rows));
+        RowRepairs = Add(new RowRepairs(shard, Replicas));
+        Snapshots = new Snapshots(Replicas, Cold);
         Sizes = new SizeSurveys(shard, Replicas, Work, () => [.. modules.Select(module => module.NewSurvey())]);
 
         Invariants = Add(new InvariantChecks(shard, Replicas, journal));
@@ -101,6 +107,8 @@ internal sealed class ShardParts
             return part;
         }
     }
+
+    public RowLoads Rows { get; }
 
     public HostedReplicas Replicas { get; }
 
@@ -141,6 +149,10 @@ internal sealed class ShardParts
     public Reclaiming Reclaiming { get; }
 
     public Purges Purges { get; }
+
+    public ColdKeys Cold { get; }
+
+    public RowRepairs RowRepairs { get; }
 
     public Snapshots Snapshots { get; }
 

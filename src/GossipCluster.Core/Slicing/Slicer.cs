@@ -25,6 +25,7 @@ public sealed class Slicer(int sliceBytes)
 
     private long _bytes;
     private Action? _rest;
+    private Awaited? _awaited;
 
     /// <summary>The work after which it pauses.</summary>
     public int SliceBytes => sliceBytes;
@@ -32,10 +33,17 @@ public sealed class Slicer(int sliceBytes)
     /// <summary>True if the work has more slices.</summary>
     internal bool IsPaused => _rest is not null;
 
+    /// <summary>True if its owner handles other inputs between two slices, so that the work may call <see cref="WaitFor"/>.</summary>
+    internal bool CanWait { get; init; }
+
+    /// <summary>What the next slice waits for; null if it can run.</summary>
+    internal Awaited? Awaited => _awaited is { HasEnded: false } ? _awaited : null;
+
     /// <summary>Discards paused work, and gives the next work a first slice of this size.</summary>
     internal Slicer Reset(long firstSliceBytes = 0)
     {
         (_bytes, _rest) = (Math.Min(0, sliceBytes - firstSliceBytes), null);
+        _awaited = null;
         return this;
     }
 
@@ -50,9 +58,21 @@ public sealed class Slicer(int sliceBytes)
     /// <summary>Ends the slice when it is awaited.</summary>
     internal Pause EndSlice() => new(this);
 
-    /// <summary>Runs the next slice of paused work. Returns true if there are more.</summary>
+    /// <summary>Pauses the work until something has ended, when it is awaited.</summary>
+    internal Pause WaitFor(Awaited awaited)
+    {
+        if (awaited.HasEnded) return default;
+
+        _awaited = awaited;
+        return new Pause(this);
+    }
+
+    /// <summary>Runs the next slice of paused work, unless that still waits. Returns true if there are more.</summary>
     internal bool RunSlice()
     {
+        if (Awaited is not null) return true;
+
+        _awaited = null;
         (var rest, _rest) = (_rest, null);
         rest?.Invoke();
         return IsPaused;

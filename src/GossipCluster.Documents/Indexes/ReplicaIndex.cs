@@ -103,25 +103,38 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
         _builtUpTo = KeyTable.WalkEnd;
     }
 
-    /// <summary>Adds the next keys, at most one table of them. Returns the work that it took, in bytes.</summary>
-    public long BuildStep(KeyTable keys)
+    /// <summary>Adds the next keys, at most one table of them.</summary>
+    /// <param name="keys">The keys of the replica.</param>
+    /// <param name="rows">The rows that are loaded; null to wait for the disk instead.</param>
+    /// <returns>The work that it took, in bytes. And a cold key at which it has stopped, because <paramref name="rows"/> lacks it.</returns>
+    public (long Work, KeyEntry? Cold) BuildStep(KeyTable keys, RowsAhead? rows = null)
     {
         var countBefore = Entries.Count;
         var part = keys.Walk(_builtUpTo, out _, out var next);
-        var missing = part.Where(entry => IsOfType(entry.Key) && !Follows(entry.Key));
-        foreach (var (key, tree) in missing.OrderBy(entry => KeyTable.PositionOf(entry.Key)))
+        var missing = part.Where(entry => IsOfType(entry.Key) && !Follows(entry.Key)).OrderBy(entry => KeyTable.PositionOf(entry.Key));
+        var bytes = 0L;
+        foreach (var entry in missing)
         {
             // Keys with the same position belong to the same step.
-            if (Entries.Count - countBefore >= StepEntriesMax && !Follows(key)) return Work();
+            var mayStop = !Follows(entry.Key);
+            if (Entries.Count - countBefore >= StepEntriesMax && mayStop) return (Work(), null);
 
-            Update(key, ItemTree.Empty, tree);
-            _builtUpTo = KeyTable.PositionOf(key) + 1;
+            var items = rows?.Has(entry) == true ? rows.Take(entry) : null;
+            if (items is null && rows is not null && mayStop)
+            {
+                rows.Plan(missing);
+                return (Work(), entry);
+            }
+
+            Update(entry.Key, ItemTree.Empty, items ?? entry.Value);
+            bytes += entry.IsCold ? entry.ByteCount : 0;
+            _builtUpTo = KeyTable.PositionOf(entry.Key) + 1;
         }
 
         _builtUpTo = next;
-        return Work();
+        return (Work(), null);
 
-        long Work() => (part.Count + Entries.Count - countBefore) * Slicer.LookupBytes;
+        long Work() => bytes + ((part.Count + Entries.Count - countBefore) * Slicer.LookupBytes);
     }
 
     public void Update(Key key, ItemTree before, ItemTree after)

@@ -61,7 +61,10 @@ internal sealed class ReplicaIndexes(DurableState durable) : IDerivedData
     public void NoteRewrite(Rewrite rewrite)
     {
         var hasOtherValues = rewrite.MayChangeValues;
-        foreach (var index in _all.Where(index => hasOtherValues || index.HasSums)) index.Reset();
+
+        // Building an index reads all rows, so a replica with cold keys looks closer.
+        var mayHaveOtherSums = durable.Keys.ColdCount == 0 || rewrite.HasChangedNotes;
+        foreach (var index in _all.Where(index => hasOtherValues || (index.HasSums && mayHaveOtherSums))) index.Reset();
     }
 
     /// <summary>A declared index stays, however rarely it is used.</summary>

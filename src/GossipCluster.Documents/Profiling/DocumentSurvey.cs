@@ -20,7 +20,7 @@ internal sealed class DocumentSurvey : FeatureSurvey
 
     public override async Sliced<List<CapacityUse>?> MeasureParts(Replica replica, Key key, Slicer slicer)
     {
-        var isDocument = replica.Durable.Keys[key] is { IsEmpty: false, Type: DataType.Document };
+        var isDocument = replica.Durable.EntryOf(key) is { IsEmpty: false, Type: DataType.Document };
         return isDocument ? await new LargeDocumentSurvey(replica, key).Run(slicer) : null;
     }
 

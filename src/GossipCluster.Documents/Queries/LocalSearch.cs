@@ -30,6 +30,7 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
     private long _readCount;
     private long _rowBytes;
     private long _work;
+    private bool _hasUnreadable;
 
     /// <summary>Keys that the caller reads itself, because these replicas may lack some of their changes.</summary>
     public HashSet<Key> Skipped { get; init; } = [];
@@ -50,7 +51,8 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
         var searching = Search();
         var hasPaused = !searching.IsCompleted;
         var findings = await searching;
-        return hasPaused && !sources.TrueForAll(source => source.IsCurrent) ? Findings.NotReady : findings;
+        var isOutdated = hasPaused && !sources.TrueForAll(source => source.IsCurrent);
+        return isOutdated || _hasUnreadable ? Findings.NotReady : findings;
     }
 
     private async Sliced<Findings> Search()
@@ -89,7 +91,7 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
         _work = 0;
         byte[]? reached = null;
-        while (!_candidates.IsEmpty && _outcome == SearchOutcome.Found && HasRoom)
+        while (!_candidates.IsEmpty && _outcome == SearchOutcome.Found && HasRoom && !_hasUnreadable)
         {
             var candidate = _candidates.Take();
             _entryCount++;
@@ -134,7 +136,8 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
 
     private async Sliced Place(Key key, SearchedIndex source)
     {
-        var tree = Read(key, source);
+        if (await Read(key, source) is not { } tree) return;
+
         var excerpt = await ExcerptOf(key, tree, source);
         if (PositionOf(key, excerpt) is { } position) _candidates.Add(key, position, source);
         await Spend(_probe.WorkOf(tree, excerpt));
@@ -156,7 +159,8 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
     private async Sliced ReadAndAdd(Candidate candidate, bool isMatch)
     {
         var key = KeyOf(candidate);
-        var tree = Read(key, candidate.Source);
+        if (await Read(key, candidate.Source) is not { } tree) return;
+
         var excerpt = isMatch && _plan.Summed is null ? default : await ExcerptOf(key, tree, candidate.Source);
         if (isMatch || candidate.Position.AsSpan().SequenceEqual(PositionOf(key, excerpt)))
             Add(await RowOf(new FoundRow(candidate.Position, key, Json: default), tree, candidate.Source.Durable), excerpt);
@@ -211,10 +215,13 @@ internal sealed class LocalSearch(SearchTask task, List<SearchedIndex> sources, 
         return excerpt.Json;
     }
 
-    private ItemTree Read(Key key, SearchedIndex source)
+    /// <summary>Returns the items that the key has now; null if it is cold and the disk has failed.</summary>
+    private async Sliced<ItemTree?> Read(Key key, SearchedIndex source)
     {
         _readCount++;
-        return Drafts?.TreeOf(key) ?? source.Durable.TreeOf(key);
+        var items = await source.Durable.Cold.Load(Drafts?.EntryOf(key) ?? source.Durable.EntryOf(key), slicer);
+        _hasUnreadable |= items is null;
+        return items;
     }
 
     private bool IsIn(HashSet<Key> keys, in Candidate candidate) => keys.Count > 0 && keys.Contains(KeyOf(candidate));

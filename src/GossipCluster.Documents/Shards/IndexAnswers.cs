@@ -99,7 +99,8 @@ internal sealed class IndexAnswers(ShardContext shard, HostedReplicas replicas, 
     private static int BytesOf(Replica replica, Key name)
     {
         var key = replica.Durable.HomeOf(name);
-        return replica.Durable.Keys.PackedBytesOf(key) ?? replica.Durable.TreeOf(key).ByteCount;
+        var keys = replica.Durable.Keys;
+        return (keys.ColdCount == 0 ? keys.PackedBytesOf(key) : null) ?? keys.EntryOf(key).ByteCount;
     }
 
     private readonly record struct Source(HostedReplica Hosted, ReplicaIndex? Index, AskedPartition Asked, ulong? ClockHash);

@@ -1,3 +1,4 @@
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Slicing;
@@ -95,26 +96,35 @@ internal sealed class IndexBuilder(ShardContext shard, HostedReplicas replicas, 
 
     private async Sliced BuildAll(Slicer slicer)
     {
-        while (replicas.All.FirstOrDefault(hosted => Unbuilt(hosted) is not null) is { } next)
+        // The next check tries those again.
+        HashSet<HostedReplica> unreadable = [];
+        while (replicas.All.FirstOrDefault(hosted => !unreadable.Contains(hosted) && Unbuilt(hosted) is not null) is { } next)
         {
-            while (Unbuilt(next) is { } index)
-            {
-                var visited = BuildStep(next, index);
-                await slicer.Visit(visited);
-            }
+            if (!await TryBuild(next, slicer)) unreadable.Add(next);
         }
 
         _new.RemoveWhere(index => replicas.All.All(hosted => Existing(hosted, index) is not { IsBuilt: false }));
         _isRunning = false;
     }
 
-    private long BuildStep(HostedReplica hosted, ReplicaIndex index)
+    /// <summary>Returns false if the disk has not delivered a row.</summary>
+    private async Sliced<bool> TryBuild(HostedReplica hosted, Slicer slicer)
     {
-        var bytesBefore = index.Bytes;
-        var visited = index.BuildStep(hosted.Replica.Durable.Keys);
-        _unreportedBytes = UnreportedBytes + index.Bytes - bytesBefore;
-        _reported = shard.Memory;
-        return visited;
+        var rows = new RowsAhead(hosted.Replica.Durable.Cold);
+        while (Unbuilt(hosted) is { } index)
+        {
+            var bytesBefore = index.Bytes;
+            var (visited, cold) = index.BuildStep(hosted.Replica.Durable.Keys, rows);
+            _unreportedBytes = UnreportedBytes + index.Bytes - bytesBefore;
+            _reported = shard.Memory;
+            await slicer.Visit(visited);
+            if (cold is not { } entry) continue;
+            if (rows.Has(entry)) return false;
+
+            await rows.Load(entry, slicer);
+        }
+
+        return true;
     }
 
     private ReplicaIndex? Unbuilt(HostedReplica hosted) =>

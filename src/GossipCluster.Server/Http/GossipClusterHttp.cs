@@ -91,7 +91,11 @@ internal static class GossipClusterHttp
     {
         services.AddSingleton(options);
         services.AddSingleton<RequestBodies>();
-        services.TryAddSingleton(new MemoryRoom());
+        services.TryAddSingleton(provider =>
+        {
+            var store = provider.GetRequiredService<IStore>();
+            return new MemoryRoom { IsDiskShort = () => store.Status.IsDiskShort };
+        });
         MemoryMetrics.Publish();
         services.AddSingleton<StoreGateway>();
         services.AddSingleton<DatatypeEndpoints>();

@@ -44,7 +44,7 @@ internal static class AtomicCommands
     /// <summary>A command that adds data is refused alone. Otherwise it would take the others of its pipeline with it.</summary>
     private static CommandPlan PlanOf(RedisConnection client, BucketCommand command, Arguments args)
     {
-        if (command.Grows && client.Server.Memory.IsShort) throw client.Server.Memory.Refusal();
+        if (command.Grows && !client.Server.Memory.TakesData) throw client.Server.Memory.Refusal();
 
         var words = client.FirstDatabase == 0 ? args.Words : DatabaseNumbers.FromAtomicPort(command.Name, args.Words);
         return CommandPlan.Of(KeyCall.Atomic(words));

@@ -117,7 +117,7 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         var type = directory.Find(offered.Name)!;
         var properties = directory.PropertiesOf(type, bucket);
         var badType = Resolve(type, properties.Quorums, out var read, out var write);
-        var (commands, count, isShort) = (new WriteCommand[groups.Length], 0, !memory.Has(0));
+        var (commands, count, isShort) = (new WriteCommand[groups.Length], 0, !memory.TakesData);
         foreach (var group in groups)
         {
             if (isShort && group.Grows) group.Fail(RedisMemory.RefusalIn(memory).Message);

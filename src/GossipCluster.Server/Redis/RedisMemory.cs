@@ -20,8 +20,11 @@ internal sealed class RedisMemory(MemoryRoom room, RequestBodies bodies)
 
     public ReplyMemory Replies { get; } = ReplyMemory.OfProcess;
 
-    /// <summary>True if commands that add data must be refused.</summary>
+    /// <summary>True if the memory is short.</summary>
     public bool IsShort => !room.Has(0);
+
+    /// <inheritdoc cref="MemoryRoom.TakesData"/>
+    public bool TakesData => room.TakesData;
 
     public ClientBuffers Clients => room.Clients;
 
@@ -36,6 +39,7 @@ internal sealed class RedisMemory(MemoryRoom room, RequestBodies bodies)
                 "OOM This node is short of memory, because clients do not read their replies or messages. It disconnects them. Try again.",
             Shortage.LargeRequests => "OOM This node is short of memory for the large commands and open transactions of its clients. "
                 + "Send smaller ones or fewer at once, or add memory.",
+            Shortage.Disk => "OOM This node is short of disk space. Delete keys, give it a larger disk, or add nodes.",
             _ => "OOM This node is short of memory. Delete keys, or add memory or nodes.",
         });
     }

@@ -70,7 +70,7 @@ internal static class ScriptCommands
         onlyReads |= DeclaresNoWrites(script.Span);
         var mayPublish = !onlyReads && client.Caller!.May(Access.Write, Actors.Store.BucketType.Redis.Name, ChannelCommands.Bucket);
         var rights = ScriptRights.Sharded;
-        if (!client.Server.Memory.IsShort) rights |= ScriptRights.Grow;
+        if (client.Server.Memory.TakesData) rights |= ScriptRights.Grow;
         if (mayPublish) rights |= ScriptRights.Publish;
         if (client.FirstDatabase > 0) rights |= ScriptRights.AtomicPort;
         var command = onlyReads ? "EVAL.READ" : "EVAL.WRITE";

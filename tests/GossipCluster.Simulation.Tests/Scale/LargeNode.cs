@@ -131,6 +131,12 @@ internal sealed class LargeNode : IShardEffects, ISyncEffects
     public void Persist(ReplicaAddress replica, Batch batch) =>
         _cluster.After(LargeCluster.Delay, () => Do(replica.Partition, shard => shard.Durable(replica, batch, position: 0)));
 
+    public void Load(Core.Data.Items.RowLoad load) => Assert.Fail("No key is cold.");
+
+    public void AskForSnapshot(ReplicaAddress replica) => Assert.Fail("No key is cold.");
+
+    public void SweepRows(ReplicaAddress replica, long set, IReadOnlyList<long> needed) => Assert.Fail("No key is cold.");
+
     public void PutFact(string name, ReadOnlyMemory<byte> value)
     {
         // No node restarts, so nothing reads a fact.

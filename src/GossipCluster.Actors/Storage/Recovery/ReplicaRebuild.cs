@@ -25,6 +25,9 @@ internal sealed class ReplicaRebuild(ReplicaAddress address, ReplicaOptions opti
     private readonly Replica _replica = new(Nobody, options) { Pending = { IsReplaying = true } };
     private long _notedBytes;
 
+    /// <inheritdoc cref="ColdRows.HighestStored"/>
+    public long HighestRow => _replica.Durable.Cold.HighestStored;
+
     /// <summary>The replica, with nothing pending.</summary>
     public Replica Finish()
     {

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Runtime.Serialization;
 using GossipCluster.Actors.Storage.Format;
+using GossipCluster.Actors.Storage.Sqlite;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 
@@ -69,6 +71,10 @@ internal sealed class StorageReader(
         catch (Exception exception) when (SerializationErrorIn(exception) is { } error)
         {
             throw new StorageDamagedException(error.Message);
+        }
+        catch (Exception exception) when (exception.GetBaseException() is RowUnavailableException { IsLost: true } lost)
+        {
+            throw new StorageDamagedException($"The log changes a value that is damaged in {SqliteRowFile.FileName}. {lost.Message}");
         }
         catch (Exception exception) when (exception.GetBaseException() is HeapIsFullException or OutOfMemoryException)
         {
@@ -147,11 +153,19 @@ internal sealed class StorageReader(
             _progress.NoteApplied(row.Bytes.Length);
         }
 
+        CheckRows(rebuild.HighestRow);
         if (hash.Value == manifest.Hash) return;
 
         throw new StorageDamagedException(
             $"Snapshot {manifest.Set} of replica {manifest.Replica} is damaged: "
             + "its chunks are intact, but not the ones that were written.");
+    }
+
+    /// <summary>Other nodes repair single lost rows. A node that has lost all its recent rows must be refilled.</summary>
+    private void CheckRows(long highestNeeded)
+    {
+        if (highestNeeded == 0 || (replicaOptions.RowFile as SqliteRowFile)?.FindHighest() >= highestNeeded) return;
+        throw new StorageDamagedException($"The file {SqliteRowFile.FileName} is missing, or is older than the snapshots beside it.");
     }
 
     private ReplicaRebuild NewRebuild(ReplicaAddress replica) => new(replica, replicaOptions, memory, LogBytesMax);

@@ -8,6 +8,9 @@ internal sealed class DiskHealth(StorageOptions options)
     /// <summary>When the work under way on the log began; null if there is none.</summary>
     public TimeSpan? BusySince { get; set; }
 
+    /// <summary>The last measurement.</summary>
+    public DiskRoom Room { get; set; }
+
     /// <summary>The result of the last <see cref="Update"/>.</summary>
     public StorageProtocol.DiskState State { get; private set; } = new(true, "");
 
@@ -25,7 +28,7 @@ internal sealed class DiskHealth(StorageOptions options)
             ?? (now - BusySince >= options.WriteOverdueAfter ? "The disk is slow: a write is overdue." : null)
             ?? (_isFull ? "The disk is slow: too many bytes wait for it." : null);
         var before = State;
-        State = new StorageProtocol.DiskState(sentence is null, sentence ?? "");
+        State = new StorageProtocol.DiskState(sentence is null, sentence ?? "") { Room = Room };
         return State != before;
     }
 }

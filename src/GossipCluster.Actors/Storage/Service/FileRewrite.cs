@@ -1,14 +1,15 @@
 using Akka.Actor;
+using GossipCluster.Actors.Storage.Sqlite;
 
 namespace GossipCluster.Actors.Storage.Service;
 
 /// <summary>Carries out <see cref="StorageProtocol.RewriteFiles"/>, one request after the other.</summary>
 /// <remarks>
 /// <code>
-///   a new snapshot of each replica --> cut the log and scrub its file --> scrub the file of the snapshots
+///   a new snapshot of each replica --> cut the log and scrub its file --> scrub the files of snapshots and rows
 /// </code>
 /// </remarks>
-internal sealed class FileRewrite(StorageEngine engine, SnapshotWriter snapshots, IActorRef storage)
+internal sealed class FileRewrite(StorageEngine engine, SqliteRowFile? rowFile, SnapshotWriter snapshots, IActorRef storage)
 {
     private readonly Queue<IActorRef> _requesters = [];
     private Phase _phase;
@@ -61,13 +62,19 @@ internal sealed class FileRewrite(StorageEngine engine, SnapshotWriter snapshots
         }
 
         _phase = Phase.ScrubbingSnapshots;
-        engine.Snapshots.Scrub().ReportTo(storage, cause => new Scrubbed(cause));
+        ScrubSnapshots().ReportTo(storage, cause => new Scrubbed(cause));
     }
 
-    /// <summary>An old snapshot that could not be deleted would survive the scrub.</summary>
-    public void NoteCleanUp(SnapshotWriter.CleanedUp ended)
+    /// <summary>An old snapshot or row that could not be deleted would survive the scrub.</summary>
+    public void NoteDeletion(Exception? cause)
     {
-        if (_phase == Phase.Snapshots && ended.Cause is not null) Answer(ended.Cause);
+        if (_phase == Phase.Snapshots && cause is not null) Answer(cause);
+    }
+
+    private async Task ScrubSnapshots()
+    {
+        await engine.Snapshots.Scrub();
+        if (rowFile is not null) await Task.Run(rowFile.Scrub);
     }
 
     private async Task ScrubLog(long cutTo)

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Actors.Storage.Format;
 using GossipCluster.Actors.Storage.Recovery;
+using GossipCluster.Actors.Storage.Sqlite;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Hosting;
 
@@ -20,7 +21,8 @@ namespace GossipCluster.Actors.Storage.Service;
 /// disk once more. A calm node also keeps a shorter log, because a start reads snapshots many times faster than events.
 /// </para>
 /// </remarks>
-internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions options, IActorRef storage, ILoggingAdapter log)
+internal sealed class SnapshotWriter(
+    ISnapshotStore store, SqliteRowFile? rowFile, RowSweeps sweeps, StorageOptions options, IActorRef storage, ILoggingAdapter log)
 {
     // An earlier process may have left chunks of snapshots that it gave up. They are deleted only with a snapshot of a higher number.
     private const long AbandonedSetsMax = 1 << 20;
@@ -36,6 +38,10 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     private readonly List<(int Shard, int ShardCount, IActorRef Owner)> _shards = [];
     private readonly SnapshotRenewal _renewal = new(slackBytes: options.TailBytesMax / 8);
     private readonly LogPace _pace = new();
+
+    // The replicas whose shards need a snapshot. They take turns with those that the log needs.
+    private readonly List<ReplicaAddress> _asked = [];
+    private bool _wasAsked;
     private SnapshotCatalogue _catalogue = SnapshotCatalogue.Empty;
     private long _catalogueNumber;
     private long _snapshotBytes;
@@ -62,7 +68,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     public SnapshotInProgress? Current { get; private set; }
 
     /// <summary>True if all that <see cref="RenewAll"/> has found is replaced, and no row is being written or deleted.</summary>
-    public bool HasRenewedAll => Current is null && !_isUntidy && !_isCleaningUp && !Outdated().Any();
+    public bool HasRenewedAll => Current is null && !_isUntidy && !_isCleaningUp && sweeps.IsDone && !Outdated().Any();
 
     /// <summary>Makes a snapshot of every replica due.</summary>
     public void RenewAll()
@@ -97,6 +103,15 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
         _shards.RemoveAll(known => known.ShardCount != shardCount || known.Shard == shard);
         _shards.Add((shard, shardCount, owner));
         _restUntil = TimeSpan.Zero;
+
+        // Only the shard that has made a snapshot knows its rows.
+        foreach (var replica in sweeps.Expected.Where(replica => replica.Partition % shardCount == shard)) Ask(replica);
+    }
+
+    /// <summary>A snapshot of the replica is due soon.</summary>
+    public void Ask(ReplicaAddress replica)
+    {
+        if (!_asked.Contains(replica)) _asked.Add(replica);
     }
 
     /// <summary>Requests the next chunk, or begins a snapshot if one is due.</summary>
@@ -119,7 +134,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     /// <summary>Saves a chunk.</summary>
     public void Take(StorageProtocol.SnapshotChunk chunk, IActorRef sender)
     {
-        if (Current is { } current && current.Set == chunk.Set && current.Replica == chunk.Replica && current.NextIndex == chunk.Index) Save(RowNames.Replica(chunk.Replica), current.Take(chunk, sender));
+        if (Current is { } current && current.Set == chunk.Set && current.Replica == chunk.Replica && current.NextIndex == chunk.Index) Save(current, chunk, sender);
         else sender.Tell(new StorageProtocol.SnapshotDropped(chunk.Replica, chunk.Set));
     }
 
@@ -144,7 +159,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
         }
 
         if (current.HasAllChunks) Save(RowNames.Catalogue, ListWith(current, lastPosition, facts));
-        else current.NextChunkFrom = now + options.SnapshotPause;
+        else current.NextChunkFrom = current.HasRows ? now : now + options.SnapshotPause;
         return false;
     }
 
@@ -184,6 +199,9 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
             if (TryBegin(replica, OwnerOf(replica), now)) return;
         }
 
+        if (!_wasAsked && TryBeginAsked(now)) return;
+
+        _wasAsked = false;
         if (Tail.BytesToReplay > (isCalm ? TailBytesMax / CalmTailPart : TailBytesMax))
         {
             foreach (var (replica, sender) in Tail.OldestFirst)
@@ -199,6 +217,14 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
         {
             if (TryBegin(replica, OwnerOf(replica), now)) return;
         }
+
+        TryBeginAsked(now);
+    }
+
+    private bool TryBeginAsked(TimeSpan now)
+    {
+        _wasAsked = _asked is [var first, ..] && TryBegin(first, OwnerOf(first), now);
+        return _wasAsked;
     }
 
     private IEnumerable<ReplicaAddress> Outdated() => _outdated is var (set, position) ? OutdatedUpTo(set, position) : [];
@@ -217,6 +243,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     private bool TryBegin(ReplicaAddress replica, IActorRef? owner, TimeSpan now)
     {
         if (owner is null) return false;
+        _asked.Remove(replica);
         Current = new SnapshotInProgress(replica, ++_lastSet, owner);
         Current.Expect(now + options.SnapshotTimeout);
         owner.Tell(new StorageProtocol.SnapshotWanted(replica, Current.Set, options.SnapshotChunkBytesMax));
@@ -227,6 +254,16 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
     {
         log.Warning("A snapshot of replica {Replica} was given up ({Reason}). Another one follows. If this continues, the log grows and the next start takes longer: check the disk", Current?.Replica, reason);
         Drop(now);
+    }
+
+    /// <summary>The rows go into their own file. Like the chunk, they are durable before the list of snapshots names this one.</summary>
+    private void Save(SnapshotInProgress current, StorageProtocol.SnapshotChunk chunk, IActorRef sender)
+    {
+        var rows = chunk.Records.RemoveAll(record => record.Kind != RecordKind.Row);
+        var others = current.Take(chunk with { Records = chunk.Records.RemoveAll(record => record.Kind == RecordKind.Row) }, sender);
+        current.HasRows |= !rows.IsEmpty;
+        var writing = rows.IsEmpty ? Task.CompletedTask : Task.Run(() => rowFile!.Write(chunk.Replica, rows));
+        Task.WhenAll(writing, store.Save(RowNames.Replica(chunk.Replica), others)).ReportTo(storage, cause => new RowSaved(others, cause));
     }
 
     private void Save(string name, SnapshotRow row) => store.Save(name, row).ReportTo(storage, cause => new RowSaved(row, cause));
@@ -244,6 +281,7 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
         _oldRows = [(RowNames.Catalogue, _catalogueNumber - 1), .. OldChunks(current)];
         (_catalogue, _snapshotBytes, Current, _isUntidy) = (catalogue, catalogue.SnapshotBytes, null, true);
         Tail.Covered(current.Replica, current.Position);
+        sweeps.Expect(current.Replica, current.Set);
         current.Owner.Tell(new StorageProtocol.SnapshotChunkSaved(current.Replica, current.Set, current.NextIndex - 1));
     }
 
@@ -278,54 +316,4 @@ internal sealed class SnapshotWriter(ISnapshotStore store, StorageOptions option
 
     /// <summary>To the storage: the old rows are deleted, or could not be.</summary>
     public sealed record CleanedUp(Exception? Cause) : INoSerializationVerificationNeeded;
-}
-
-/// <summary>A snapshot under way.</summary>
-internal sealed class SnapshotInProgress(ReplicaAddress replica, long set, IActorRef owner)
-{
-    private readonly SnapshotHash _hash = new();
-
-    public ReplicaAddress Replica { get; } = replica;
-
-    public long Set { get; } = set;
-
-    /// <summary>The shard that sends the chunks.</summary>
-    public IActorRef Owner { get; private set; } = owner;
-
-    /// <summary>When the next chunk is overdue; null while none is expected.</summary>
-    public TimeSpan? Deadline { get; private set; }
-
-    /// <summary>When the next chunk may be requested at the latest; null while one is expected or being saved.</summary>
-    public TimeSpan? NextChunkFrom { get; set; }
-
-    public int NextIndex { get; private set; }
-
-    /// <summary>The snapshot holds everything that the log has up to this position.</summary>
-    public long Position { get; private set; }
-
-    public long Bytes { get; private set; }
-
-    public bool HasAllChunks { get; private set; }
-
-    /// <summary>The row that is being saved.</summary>
-    public SnapshotRow? Row { get; set; }
-
-    /// <summary>The list of snapshots with this one; null before all chunks are on disk.</summary>
-    public SnapshotCatalogue? Catalogue { get; set; }
-
-    public void Expect(TimeSpan deadline) => (Deadline, NextChunkFrom) = (deadline, null);
-
-    public SnapshotRow Take(StorageProtocol.SnapshotChunk chunk, IActorRef sender)
-    {
-        var bytes = SnapshotChunks.Write(chunk);
-        StorageMetrics.SnapshotBytes.Add(bytes.Length);
-        if (chunk.Index == 0) Position = chunk.Position;
-        _hash.Add(bytes);
-        Bytes += bytes.Length;
-        NextIndex++;
-        (HasAllChunks, Owner, Deadline) = (chunk.IsLast, sender, null);
-        return Row = new SnapshotRow(RowNames.Chunk(Set, chunk.Index), bytes);
-    }
-
-    public SnapshotManifest ToManifest() => new(Replica, Set, NextIndex, _hash.Value, Position, Bytes);
 }

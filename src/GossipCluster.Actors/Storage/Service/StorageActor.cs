@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using GossipCluster.Actors.Loop;
+using GossipCluster.Actors.Storage.Sqlite;
 using GossipCluster.Core.Data.Replicas;
 
 namespace GossipCluster.Actors.Storage.Service;
@@ -15,7 +16,7 @@ namespace GossipCluster.Actors.Storage.Service;
 ///   LogWriter         the queue, group commit, the one event under way         Facts
 ///   SnapshotWriter    snapshots, one replica at a time                         LogCutter       cuts the log behind them
 ///   RecoveryQueue     reads everything back, or one shard's replicas           DiskHealth      whether the node takes writes
-///   FileRewrite       new files without deleted data
+///   FileRewrite       new files without deleted data                  RowSweeps       deletes old rows of cold keys
 /// </code>
 /// If this actor fails it stops, because a restart would lose accepted requests without a reply. The node then starts its storage and shards again.
 /// </remarks>
@@ -32,6 +33,8 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     private readonly LogWriter _writer;
     private readonly Facts _facts;
     private readonly SnapshotWriter _snapshots;
+    private readonly SqliteRowFile? _rowFile;
+    private readonly RowSweeps _sweeps;
     private readonly LogCutter _cutter;
     private readonly FileRewrite _rewrite;
     private readonly RecoveryQueue _recovery;
@@ -39,6 +42,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     private readonly StorageMetrics _metrics;
     private TimeSpan _connectionSeenAt;
     private bool _isGathering;
+    private bool _isMeasuring;
     private IActorRef? _closer;
 
     /// <summary>Use <see cref="CreateProps"/>.</summary>
@@ -49,9 +53,11 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         _writer = new LogWriter(options, BitConverter.ToUInt64(RandomNumberGenerator.GetBytes(sizeof(ulong))), needsFence: _commitLog.LosesClaimWithConnection);
         _session = new StorageSession(_commitLog, _writer, options, Self);
         _facts = new Facts(options.FactsBytesMax);
-        _snapshots = new SnapshotWriter(engine.Snapshots, options, Self, _log);
+        var rowFile = _rowFile = replicaOptions.RowFile as SqliteRowFile;
+        _sweeps = new RowSweeps(rowFile, Self, _log);
+        _snapshots = new SnapshotWriter(engine.Snapshots, rowFile, _sweeps, options, Self, _log);
         _cutter = new LogCutter(_commitLog, _snapshots, options, Self, _log);
-        _rewrite = new FileRewrite(engine, _snapshots, Self);
+        _rewrite = new FileRewrite(engine, rowFile, _snapshots, Self);
         _recovery = new RecoveryQueue(engine, options, replicaOptions, Self, _log);
         _health = new DiskHealth(options);
         _metrics = new StorageMetrics(new(options.DataDirectory, () => _health.State.TakesWrites, () => _writer.Bytes, () => _snapshots.Tail.Bytes, () => _snapshots.Tail.Events));
@@ -82,7 +88,23 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Receive<SnapshotWriter.CleanedUp>(ended =>
         {
             _snapshots.EndCleanUp(ended);
-            _rewrite.NoteCleanUp(ended);
+            _rewrite.NoteDeletion(ended.Cause);
+            Proceed();
+        });
+        Receive<StorageProtocol.AskForSnapshot>(ask =>
+        {
+            _snapshots.Ask(ask.Replica);
+            Proceed();
+        });
+        Receive<StorageProtocol.SweepRows>(sweep =>
+        {
+            _sweeps.Add(sweep);
+            Proceed();
+        });
+        Receive<RowSweeps.Ended>(ended =>
+        {
+            _sweeps.End(ended);
+            _rewrite.NoteDeletion(ended.Cause);
             Proceed();
         });
         Receive<LogCutter.StepEnded>(EndCut);
@@ -92,6 +114,12 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
             Proceed();
         });
         Receive<FileRewrite.Scrubbed>(EndScrub);
+        Receive<RoomMeasured>(measured =>
+        {
+            _isMeasuring = false;
+            _health.Room = measured.Room;
+            PublishHealth();
+        });
         Receive<Tick>(_ => Check());
     }
 
@@ -108,7 +136,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
 
     /// <summary>The node's storage. The configuration must contain <see cref="StorageConfig.Hocon"/> of the same options.</summary>
     /// <param name="options">Settings.</param>
-    /// <param name="replicaOptions">Settings of the replicas that are read back.</param>
+    /// <param name="replicaOptions">Settings of the replicas that are read back. The storage closes their file of rows when it stops.</param>
     /// <param name="wrap">For tests: changes the engine.</param>
     /// <exception cref="InvalidOperationException">The options are wrong; the message lists every problem.</exception>
     public static Props CreateProps(StorageOptions options, ReplicaOptions replicaOptions, Func<StorageEngine, StorageEngine>? wrap = null)
@@ -130,6 +158,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _recovery.Dispose();
+        _rowFile?.Dispose();
         _commitLog.Dispose();
         _metrics.Dispose();
     }
@@ -155,12 +184,14 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         if (_session.IsReady && _writer.IsFenced) _recovery.Start(_writer.LastPosition, Now);
         if (MayChangeRows && !_rewrite.HoldsSnapshots) _snapshots.Proceed(isIdle: _writer.IsEmpty, Now);
         if (MayChangeRows && _recovery.IsEmpty) _snapshots.CleanUp();
+        if (MayChangeRows && _recovery.IsEmpty) _sweeps.Proceed();
         if (_closer is not null && _writer.IsEmpty && !IsLogBusy) _session.Close();
     }
 
     private void Check()
     {
         PublishHealth();
+        MeasureRoom();
 
         // Each event proves that the connection is alive. Without events, ask.
         if (_commitLog.LosesClaimWithConnection && _session.IsReady && _writer.Event is null && Now - _connectionSeenAt >= _options.LockCheckInterval)
@@ -172,12 +203,23 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         Proceed();
     }
 
+    /// <summary>A disk that hangs blocks one thread, and not the storage.</summary>
+    private void MeasureRoom()
+    {
+        if (_isMeasuring || _rowFile is not { } file) return;
+
+        _isMeasuring = true;
+        Task.Run(file.MeasureRoom).PipeTo(Self, success: room => new RoomMeasured(room), failure: _ => new RoomMeasured(DiskRoom.Enough));
+    }
+
     private void PublishHealth()
     {
         var before = _health.State;
         if (!_health.Update(_session.Problem, _writer.BacklogBytes, Now)) return;
-        if (_health.State.TakesWrites) _log.Info("The disk takes writes again.");
-        else if (before.TakesWrites) _log.Warning("Writes are refused. {Sentence} Other nodes take them meanwhile. Check the disk: free space, other programs that use it, and the kernel log", _health.State.Sentence);
+        if (before.Room == DiskRoom.Enough && _health.Room != DiskRoom.Enough)
+            _log.Warning("The disk is almost full, so the node refuses writes that add data. Delete keys, or give it a larger disk");
+        if (_health.State.TakesWrites && !before.TakesWrites) _log.Info("The disk takes writes again.");
+        else if (!_health.State.TakesWrites && before.TakesWrites) _log.Warning("Writes are refused. {Sentence} Other nodes take them meanwhile. Check the disk: free space, other programs that use it, and the kernel log", _health.State.Sentence);
         Context.System.EventStream.Publish(_health.State);
     }
 
@@ -359,7 +401,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         _snapshots.Register(shard, shardCount, Sender);
 
         // The shard assumes a disk that takes writes, and receives only changes from here on.
-        if (!_health.State.TakesWrites) Sender.Tell(_health.State);
+        if (_health.State is not { TakesWrites: true, Room: DiskRoom.Enough }) Sender.Tell(_health.State);
         Proceed();
     }
 
@@ -413,6 +455,8 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         PublishHealth();
         Proceed();
     }
+
+    private sealed record RoomMeasured(DiskRoom Room) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record GatherTimeOver : INoSerializationVerificationNeeded
     {

@@ -27,9 +27,9 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
 
     public override string Provider => "SQLite.MS";
 
-    public override string LogConnectionString => ConnectionString(LogFile);
+    public override string LogConnectionString => ConnectionString(options, LogFile);
 
-    public override string SnapshotConnectionString => ConnectionString(SnapshotFile);
+    public override string SnapshotConnectionString => ConnectionString(options, SnapshotFile);
 
     public override string WaitForDiskSql => WaitForDisk;
 
@@ -80,13 +80,13 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
 
     public override LogConnection LogOn(DbConnection connection, string id) => new SqliteLogConnection((SqliteConnection)connection, id);
 
-    public override bool TidyLog(long freeBytesMax) => Tidy(LogConnectionString, freeBytesMax);
+    public override bool TidyLog(long freeBytesMax) => Tidy(options, LogConnectionString, freeBytesMax);
 
-    public override bool TidySnapshots(long freeBytesMax) => Tidy(SnapshotConnectionString, freeBytesMax);
+    public override bool TidySnapshots(long freeBytesMax) => Tidy(options, SnapshotConnectionString, freeBytesMax);
 
-    public override void ScrubLog() => Scrub(LogConnectionString);
+    public override void ScrubLog() => Scrub(options, LogConnectionString);
 
-    public override void ScrubSnapshots() => Scrub(SnapshotConnectionString);
+    public override void ScrubSnapshots() => Scrub(options, SnapshotConnectionString);
 
     /// <summary>Moves the write-ahead logs into the files, and closes the plugin's connections.</summary>
     public override void Flush()
@@ -120,7 +120,7 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
         }
     }
 
-    private string ConnectionString(string file) => new SqliteConnectionStringBuilder
+    internal static string ConnectionString(StorageOptions options, string file) => new SqliteConnectionStringBuilder
     {
         DataSource = Path.Combine(Path.GetFullPath(options.DataDirectory), file),
         Mode = SqliteOpenMode.ReadWriteCreate,
@@ -131,11 +131,12 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     }.ToString();
 
     /// <summary>Makes the file, or checks that it has the expected settings. This must happen before the plugin opens it.</summary>
-    private static void Prepare(string file)
+    internal static void Prepare(string file, int? pageBytes = null)
     {
         using var connection = Open(file);
 
-        // The order matters: the first setting works only before the first page is written, and the second writes it.
+        // The order matters: the first settings work only before the first page is written, and the last one writes it.
+        if (pageBytes is not null) Run(connection, string.Create(CultureInfo.InvariantCulture, $"PRAGMA page_size = {pageBytes}"));
         Run(connection, "PRAGMA auto_vacuum = INCREMENTAL");
         Run(connection, "PRAGMA journal_mode = WAL");
         Require(connection, "PRAGMA auto_vacuum", "2", "was not made by this program");
@@ -143,7 +144,7 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     }
 
     /// <summary>Returns some free pages to the file system, and moves the write-ahead log into the file, which shrinks only then.</summary>
-    private bool Tidy(string file, long freeBytesMax)
+    internal static bool Tidy(StorageOptions options, string file, long freeBytesMax)
     {
         using var connection = Open(file);
         var pageBytes = (long)Run(connection, "PRAGMA page_size")!;
@@ -159,7 +160,7 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     }
 
     /// <summary>Deleted rows stay in free pages, in the gaps of used pages, and in the write-ahead log.</summary>
-    private void Scrub(string file)
+    internal static void Scrub(StorageOptions options, string file)
     {
         using var connection = Open(new SqliteConnectionStringBuilder(file) { Pooling = false }.ToString());
 
@@ -181,7 +182,7 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
         if (actual != expected) throw new InvalidOperationException($"{connection.DataSource} {otherwise}: {pragma} gives {actual}, not {expected}.");
     }
 
-    private static SqliteConnection Open(string connectionString)
+    internal static SqliteConnection Open(string connectionString)
     {
         var connection = new SqliteConnection(connectionString);
         try
@@ -198,7 +199,7 @@ internal sealed class SqliteDatabase(StorageOptions options) : SqlDatabase
     }
 
     // Reads to the last row, because some pragmas do their work row by row.
-    private static object? Run(SqliteConnection connection, string pragma)
+    internal static object? Run(SqliteConnection connection, string pragma)
     {
         using var command = new SqliteCommand(pragma, connection);
         using var reader = command.ExecuteReader();

@@ -23,7 +23,7 @@ internal sealed class PropertySet
         {
           "n_val":3, "r":"quorum", "pr":0, "w":"quorum", "dw":"quorum", "pw":0, "node_confirms":0, "notfound_ok":true, "basic_quorum":false,
           "ttl":null, "evict":false, "decide":"auto", "multi":"any", "regions":"local", "priority":0, "retry_window":300,
-          "hll_precision":14, "scan_budget":100000
+          "hll_precision":14, "scan_budget":100000, "storage":"memory"
         }
         """)));
 

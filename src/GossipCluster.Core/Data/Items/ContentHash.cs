@@ -17,7 +17,7 @@ internal static class ContentHash
             if (WithoutNames(key, slice, table) is not { } part) return (ulong)await StateHash.Of(key, tree, table, slicer);
 
             sum = unchecked(sum + part);
-            await slicer.Visit(Slicer.LookupBytes + slice.ByteCount);
+            await slicer.Visit(slice.ByteCount);
         }
 
         return (ulong)sum;

@@ -5,13 +5,13 @@ namespace GossipCluster.Core.Data.Items;
 
 /// <summary>The keys of one range of hashes: a <see cref="KeyPage"/>, and the <i>loose</i> keys, which are large or changed.</summary>
 /// <remarks>A key is in one of the two, and the time when it expires is where the key is: in the page's ends, or in the queue.</remarks>
-internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree>>
+internal sealed class KeyBucket
 {
     // Packing copies the page, so it waits until this part of the keys has changed. A few busy keys never cause it.
     private const int ChangedPart = 8;
     private const int ChangesMin = 16;
 
-    // Some of these are in the form of PackedLeaf.
+    // Some of these are in the form of PackedLeaf or Stub.
     private readonly Dictionary<Key, ItemTree> _loose;
     private readonly KeyPage _page;
     private readonly PackedEnds? _ends;
@@ -73,11 +73,9 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
     private int IndexBytes => sizeof(uint) + (_ends is null ? 0 : PackedEnds.BytesPerKey);
 
-    /// <summary>The items of a key; empty if the bucket does not have it.</summary>
+    /// <summary>A key in the form of <see cref="KeyEntry.Kept"/>; empty if the bucket does not have it.</summary>
     public ItemTree this[Key key] =>
-        _loose.TryGetValue(key, out var tree) ? PackedLeaf.Unpack(tree)
-        : PlaceOf(key) is >= 0 and var place ? _page.TreeAt(place)
-        : default;
+        _loose.TryGetValue(key, out var kept) ? kept : PlaceOf(key) is >= 0 and var place ? _page.TreeAt(place) : default;
 
     /// <summary>The items of the keys that have more than one leaf. All of them are loose.</summary>
     public IEnumerable<ItemTree> BranchedTrees => _loose.Values.Where(tree => tree.Root is ItemTree.Branch);
@@ -96,8 +94,8 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     public (PackedEnds Ends, int Place)? PackedEndOf(Key key) =>
         _ends is not null && PlaceOf(key) is >= 0 and var place ? (_ends, place) : null;
 
-    /// <summary>Sets the items of a key, and returns the size of those that it had.</summary>
-    public int Put(Key key, ItemTree tree, ExpiryQueue expiring)
+    /// <summary>Sets the items of a key, or its stub. Returns the size of what it had.</summary>
+    public KeySize Put(Key key, ItemTree tree, ExpiryQueue expiring)
     {
         tree = PackedLeaf.Pack(tree);
         ItemTree before;
@@ -114,28 +112,26 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
         _unpackableCount += (IsLarge(tree) ? 1 : 0) - (IsLarge(before) ? 1 : 0);
         LooseBytes += KeyTable.BytesOf(key, tree) - KeyTable.BytesOf(key, before);
-        return before.IsEmpty ? Vacate(key, expiring) : PackedLeaf.ItemBytesOf(before);
+        return before.IsEmpty ? Vacate(key, expiring) : KeySize.Of(before);
     }
 
     public KeyBucket Copy() => CopyWith(_ends);
 
-    /// <summary>Returns a copy for a reader, in which some keys have other items or none. Its keys have no ends.</summary>
-    public KeyBucket With(List<(Key Key, ItemTree Tree)> changes)
+    /// <summary>Returns a copy for a reader, in which some keys have other items, a stub or nothing. Its keys have no ends.</summary>
+    public KeyBucket With(IEnumerable<(Key Key, ItemTree Tree)> changes)
     {
         var copy = CopyWith(ends: null);
         var unused = new ExpiryQueue();
         foreach (var (key, tree) in changes) copy.Put(key, tree, unused);
-        return copy.ShouldPack ? copy.Packed(splits: false, unused)[0] : copy;
+        return copy.ShouldPack && !copy.MayOverflow ? copy.Packed(splits: false, unused)[0] : copy;
     }
 
     /// <summary>For a snapshot: the same keys as pages that have no vacated places, each with the loose keys of its range.</summary>
     public IEnumerable<(KeyPage Page, KeyBucket Loose)> AsStored()
     {
-        if (ChangedCount > 0)
-        {
-            var splits = Range.Depth < KeyTable.DepthMax && MayOverflow;
+        var splits = Range.Depth < KeyTable.DepthMax && MayOverflow;
+        if (splits || ChangedCount > 0)
             return CopyWith(ends: null).Packed(splits, new ExpiryQueue()).SelectMany(packed => packed.AsStored());
-        }
 
         return [(_page, new KeyBucket(Range, KeyPage.Empty, ends: null, _loose) { LooseBytes = LooseBytes })];
     }
@@ -156,47 +152,60 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
     /// <summary>Reports each key, without an allocation.</summary>
     public void Measure(IKeySizes sizes)
     {
-        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), PackedLeaf.ItemBytesOf(tree));
+        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), KeySize.Of(tree).ItemBytes);
 
         Span<byte> room = stackalloc byte[Key.FlatBytesMax];
         for (var place = 0; place < _page.Count; place++)
         {
             if (_vacated?[place] == true) continue;
-            sizes.Add(_page.FlatAt(place, room), _page.EntryAt(place).Length + IndexBytes, _page.LeafBytesAt(place));
+            sizes.Add(_page.FlatAt(place, room), _page.EntryAt(place).Length + IndexBytes, _page.SizeAt(place).ItemBytes);
         }
     }
 
-    /// <summary>The keys after so many, which are not unpacked. The loose keys come first.</summary>
-    public IEnumerable<KeyValuePair<Key, ItemTree>> After(int skipped)
+    /// <summary>The keys, of which the loose ones come first.</summary>
+    /// <param name="cold">Reads the cold ones; null if the caller takes them only from a <see cref="RowsAhead"/>.</param>
+    /// <param name="skipped">So many keys are left out, and not unpacked.</param>
+    public IEnumerable<KeyEntry> Entries(ColdRows? cold, int skipped = 0)
     {
-        foreach (var entry in _loose)
+        foreach (var (key, kept) in _loose)
         {
             if (skipped > 0) skipped--;
-            else yield return KeyValuePair.Create(entry.Key, PackedLeaf.Unpack(entry.Value));
+            else yield return new KeyEntry(key, kept, cold);
         }
 
         for (var place = 0; place < _page.Count; place++)
         {
             if (_vacated?[place] == true) continue;
             if (skipped > 0) skipped--;
-            else yield return KeyValuePair.Create(_page.KeyAt(place), _page.TreeAt(place));
+            else yield return new KeyEntry(_page.KeyAt(place), _page.TreeAt(place), cold);
         }
     }
 
     /// <summary>The keys of a part of <see cref="Range"/>. The others are not unpacked.</summary>
-    public IEnumerable<KeyValuePair<Key, ItemTree>> In(HashRange range)
+    public IEnumerable<KeyEntry> In(HashRange range, ColdRows? cold)
     {
         foreach (var (key, kept) in _loose)
         {
-            if (range.Contains(key)) yield return KeyValuePair.Create(key, PackedLeaf.Unpack(kept));
+            if (range.Contains(key)) yield return new KeyEntry(key, kept, cold);
         }
 
-        foreach (var place in DividePlaces(range).Inside) yield return KeyValuePair.Create(_page.KeyAt(place), _page.TreeAt(place));
+        foreach (var place in DividePlaces(range).Inside) yield return new KeyEntry(_page.KeyAt(place), _page.TreeAt(place), cold);
     }
 
-    public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator() => After(0).GetEnumerator();
+    /// <summary>The keys in memory whose size fits a row.</summary>
+    public IEnumerable<KeyEntry> Fitting(ColdRows cold)
+    {
+        foreach (var (key, kept) in _loose)
+        {
+            if (cold.Fits(KeySize.Of(kept).InMemory)) yield return new KeyEntry(key, kept, cold);
+        }
 
-    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+        for (var place = 0; place < _page.Count; place++)
+        {
+            if (_vacated?[place] != true && cold.Fits(_page.SizeAt(place).InMemory))
+                yield return new KeyEntry(_page.KeyAt(place), _page.TreeAt(place), cold);
+        }
+    }
 
     private static bool IsSmall(KeyValuePair<Key, ItemTree> entry) => !IsLarge(entry.Value);
 
@@ -208,18 +217,18 @@ internal sealed class KeyBucket : IReadOnlyCollection<KeyValuePair<Key, ItemTree
 
     private int PlaceOf(Key key) => _page.Find(key) is >= 0 and var place && _vacated?[place] != true ? place : -1;
 
-    /// <summary>Takes a key and its end out of the page. Returns the size of its items; 0 if it was not there.</summary>
-    private int Vacate(Key key, ExpiryQueue expiring)
+    /// <summary>Takes a key and its end out of the page. Returns its size; 0 if it was not there.</summary>
+    private KeySize Vacate(Key key, ExpiryQueue expiring)
     {
         var place = PlaceOf(key);
-        if (place < 0) return 0;
+        if (place < 0) return default;
 
         _vacated ??= new BitArray(_page.Count);
         _vacated[place] = true;
         _vacatedCount++;
         _packedBytes -= _page.EntryAt(place).Length;
         if (_ends is not null) expiring.Add(key, _ends.Take(place));
-        return _page.LeafBytesAt(place);
+        return _page.SizeAt(place);
     }
 
     private KeyBucket CopyWith(PackedEnds? ends) => new(Range, _page, ends, new Dictionary<Key, ItemTree>(_loose, Key.Comparer.Instance))

@@ -65,18 +65,23 @@ internal sealed class KeyPage(uint[] index, byte[] entries, KeyModel[] models)
         return fits ? room[..(start.Length + rest.Length)] : KeyAt(place).Flat;
     }
 
-    /// <summary>Unpacks the items into a new leaf.</summary>
+    /// <summary>Unpacks the items into a new leaf, or the stub.</summary>
     public ItemTree TreeAt(int place)
     {
         ReadKey(place, out _, out var offset);
         return new ItemTree(ModelOf(place).ReadLeaf(entries, offset));
     }
 
-    /// <summary>The size of the leaf, unpacked.</summary>
-    public int LeafBytesAt(int place)
+    /// <summary>Unpacks only what may be a stub.</summary>
+    public KeySize SizeAt(int place) => LeafBytesAt(place) is var bytes and not Stub.ByteCount ? new(bytes, 0) : KeySize.Of(TreeAt(place));
+
+    /// <summary>Adds the rows of its stubs to a list.</summary>
+    public void AddRows(List<long> rows)
     {
-        ReadKey(place, out _, out var offset);
-        return (int)ItemView.ReadVarint(entries, ref offset);
+        for (var place = 0; place < Count; place++)
+        {
+            if (LeafBytesAt(place) == Stub.ByteCount && Stub.In(TreeAt(place)) is { } stub) rows.Add(stub.Row);
+        }
     }
 
     public void Write(WireWriter writer)
@@ -112,6 +117,12 @@ internal sealed class KeyPage(uint[] index, byte[] entries, KeyModel[] models)
         }
 
         return true;
+    }
+
+    private int LeafBytesAt(int place)
+    {
+        ReadKey(place, out _, out var offset);
+        return (int)ItemView.ReadVarint(entries, ref offset);
     }
 
     private int OffsetOf(int place) => (ushort)index[place];

@@ -13,7 +13,8 @@ namespace GossipCluster.Core.Data.Items;
 /// Keys whose hashes have the same low <see cref="DepthMax"/> bits cannot be separated. A client that constructs such keys makes one table larger and does no other harm.
 /// </para>
 /// </remarks>
-public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
+/// <param name="cold">Reads the cold keys; null if the table never has any.</param>
+public sealed class KeyTable(ColdRows? cold = null) : IEnumerable<KeyEntry>
 {
     /// <summary>A table with more keys than this is split.</summary>
     internal const int BucketKeysMax = 1024;
@@ -43,6 +44,15 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>The sum of <see cref="BytesOf(Key, ItemTree)"/>. Unlike <see cref="Bytes"/>, it is never less than a snapshot.</summary>
     internal long UnpackedBytes { get; private set; }
 
+    /// <summary>The number of cold keys.</summary>
+    public int ColdCount { get; private set; }
+
+    /// <summary>The size of their items.</summary>
+    internal long ColdBytes { get; private set; }
+
+    /// <summary>The size of the keys in memory that fit a row, by bucket type.</summary>
+    internal TypeSums FittingBytes { get; } = new();
+
     /// <summary>False if no key has this type. It stays true after the last one is deleted.</summary>
     internal bool HasHad(DataType type) => (_typeBits >> (int)type & 1) != 0;
 
@@ -52,8 +62,11 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     // Several directory entries may lead to the same table. Only the first counts.
     private IEnumerable<KeyBucket> Buckets => _directory.Where((bucket, index) => index < 1 << bucket.Range.Depth);
 
-    /// <summary>The items of a key; empty if the table does not have it.</summary>
-    public ItemTree this[Key key] => BucketOf((uint)key.Hash)[key];
+    /// <summary>The items of a key; empty if the table does not have it. See <see cref="KeyEntry.Value"/> for a cold key.</summary>
+    public ItemTree this[Key key] => EntryOf(key).Value;
+
+    /// <summary>A key as it is now. This never reads the disk.</summary>
+    public KeyEntry EntryOf(Key key) => new(key, BucketOf((uint)key.Hash)[key], cold);
 
     /// <summary>The memory that a key takes if it is not packed, with its place in the table and the object headers.</summary>
     public static long BytesOf(Key key, ItemTree tree) => BytesOf(key, tree.ByteCount);
@@ -61,7 +74,7 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <summary>The memory that a key takes; null if it is not packed.</summary>
     public int? PackedBytesOf(Key key) => BucketOf((uint)key.Hash).PackedBytesOf(key);
 
-    /// <summary>Sets the items of a key. A key without items is removed.</summary>
+    /// <summary>Sets the items of a key, or its stub. A key without items is removed.</summary>
     internal void Put(Key key, ItemTree tree)
     {
         var bucket = Set(key, tree);
@@ -91,9 +104,11 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         for (var place = 0; place < page.Count; place++)
         {
             var key = page.KeyAt(place);
-            var tree = page.TreeAt(place);
-            CountChange(key, bytesBefore: 0, tree);
-            ends.Set(place, Expiring.ForPage(key, tree.FirstEnd()));
+            var kept = page.TreeAt(place);
+            var stub = Stub.In(kept);
+            CountChange(key, before: default, kept);
+            if (stub is { Row: var row } && cold is not null) cold.HighestStored = Math.Max(cold.HighestStored, row);
+            ends.Set(place, Expiring.ForPage(key, stub?.FirstEnd ?? kept.FirstEnd()));
         }
 
         var bucket = new KeyBucket(range, page, ends.Build(page, Expiring));
@@ -139,14 +154,14 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     }
 
     /// <summary>Returns all keys, and frees each table after its last one. Nothing may use this object afterwards.</summary>
-    internal IEnumerable<KeyValuePair<Key, ItemTree>> Drain()
+    internal IEnumerable<KeyEntry> Drain()
     {
         var buckets = new Queue<KeyBucket>(Buckets);
         _directory = [new KeyBucket()];
         Expiring.Clear();
         while (buckets.TryDequeue(out var bucket))
         {
-            foreach (var entry in bucket) yield return entry;
+            foreach (var entry in bucket.Entries(cold)) yield return entry;
         }
     }
 
@@ -154,14 +169,14 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     /// <param name="position">0 for the first step, then the <paramref name="next"/> of the previous step, until <see cref="WalkEnd"/>.</param>
     /// <param name="range">The range of hashes that the step covers.</param>
     /// <param name="next">The position of the next step.</param>
-    public IReadOnlyCollection<KeyValuePair<Key, ItemTree>> Walk(ulong position, out HashRange range, out ulong next)
+    public IReadOnlyCollection<KeyEntry> Walk(ulong position, out HashRange range, out ulong next)
     {
         var bucket = BucketOf(Reverse((uint)position));
         range = bucket.Range;
 
         // If the walk began in another key table, it may be in the middle of a range.
         next = (position | ((WalkEnd >> range.Depth) - 1)) + 1;
-        return bucket;
+        return new Step(bucket, cold);
     }
 
     /// <summary>A step of a <see cref="Walk"/> that reads only names and sizes. Returns the position of the next step.</summary>
@@ -176,19 +191,19 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
     public static ulong PositionOf(Key key) => Reverse((uint)key.Hash);
 
     /// <summary>Returns the keys whose hashes end in the given bits. Unpacks the items of no other key.</summary>
-    internal IEnumerable<KeyValuePair<Key, ItemTree>> Of(HashRange range)
+    internal IEnumerable<KeyEntry> Of(HashRange range)
     {
         for (ulong position = Reverse(range.Bits), end = position + (WalkEnd >> range.Depth); position < end;)
         {
             // A table may hold more than the range. The step then leads to the end of the table, which is not before the end of the range.
             var bucket = BucketOf(Reverse((uint)position));
-            foreach (var entry in bucket.Range.Depth >= range.Depth ? bucket : bucket.In(range)) yield return entry;
+            foreach (var entry in bucket.Range.Depth >= range.Depth ? bucket.Entries(cold) : bucket.In(range, cold)) yield return entry;
             position += WalkEnd >> bucket.Range.Depth;
         }
     }
 
     /// <summary>Goes through all keys with their items.</summary>
-    public IEnumerator<KeyValuePair<Key, ItemTree>> GetEnumerator() => Buckets.SelectMany(bucket => bucket).GetEnumerator();
+    public IEnumerator<KeyEntry> GetEnumerator() => Buckets.SelectMany(bucket => bucket.Entries(cold)).GetEnumerator();
 
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
@@ -222,18 +237,24 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         }
 
         Subtract(bucket);
-        var bytesBefore = bucket.Put(key, tree, Expiring);
+        var before = bucket.Put(key, tree, Expiring);
         Add(bucket);
-        CountChange(key, bytesBefore, tree);
+        CountChange(key, before, tree);
         return bucket;
     }
 
-    private void CountChange(Key key, int bytesBefore, ItemTree tree)
+    private void CountChange(Key key, KeySize before, ItemTree kept)
     {
-        UnpackedBytes += BytesOf(key, tree) - BytesOf(key, bytesBefore);
-        Count += (tree.IsEmpty ? 0 : 1) - (bytesBefore == 0 ? 0 : 1);
-        if (bytesBefore == 0 && !tree.IsEmpty) _typeBits |= 1UL << (int)tree.Type;
+        var after = KeySize.Of(kept);
+        UnpackedBytes += BytesOf(key, after.KeptBytes) - BytesOf(key, before.KeptBytes);
+        Count += Math.Sign(after.ItemBytes) - Math.Sign(before.ItemBytes);
+        ColdCount += Math.Sign(after.OnDisk) - Math.Sign(before.OnDisk);
+        ColdBytes += after.OnDisk - before.OnDisk;
+        FittingBytes.Add(key, FittingPartOf(after) - FittingPartOf(before));
+        if (before.ItemBytes == 0 && !kept.IsEmpty) _typeBits |= 1UL << (int)(Stub.In(kept)?.Type ?? kept.Type);
     }
+
+    private int FittingPartOf(KeySize size) => cold?.Fits(size.InMemory) == true ? size.InMemory : 0;
 
     /// <summary>Replaces a table by one with a new page, or by two.</summary>
     private void Pack(KeyBucket bucket)
@@ -267,6 +288,15 @@ public sealed class KeyTable : IEnumerable<KeyValuePair<Key, ItemTree>>
         var step = 1 << bucket.Range.Depth;
         if (step > _directory.Length) _directory = [.. _directory, .. _directory];
         for (var place = (int)bucket.Range.Bits; place < _directory.Length; place += step) _directory[place] = bucket;
+    }
+
+    private sealed class Step(KeyBucket bucket, ColdRows? cold) : IReadOnlyCollection<KeyEntry>
+    {
+        public int Count => bucket.Count;
+
+        public IEnumerator<KeyEntry> GetEnumerator() => bucket.Entries(cold).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }
 }
 

@@ -5,7 +5,7 @@ namespace GossipCluster.Core.Data.Items;
 /// <summary>The form in which a <see cref="KeyBucket"/> keeps a key of one leaf that is too large for a page.</summary>
 /// <remarks>
 /// <code>
-/// packed := 00 varint(leaf length) item...             no leaf begins with 00
+/// packed := 00 varint(leaf length) item...             no leaf begins with 00, and a stub begins with 00 00
 /// item   := path, dot and length as in a leaf; shared(1); the rest of the payload
 /// </code>
 /// The payloads of one write begin with the same times and id. <c>shared</c> names one of the last four payloads, and how many bytes to
@@ -23,7 +23,7 @@ internal static class PackedLeaf
     [field: ThreadStatic]
     private static WireWriter Scratch => field ??= new WireWriter(ItemTree.PackedLeafBytesMax);
 
-    public static bool Is(ItemTree kept) => kept.Root is byte[] and [0, ..];
+    public static bool Is(ItemTree kept) => kept.Root is byte[] and [0, not 0, ..];
 
     /// <summary>Returns other keys unchanged. The result must be unpacked before its items are read.</summary>
     public static ItemTree Pack(ItemTree tree) =>
@@ -34,7 +34,7 @@ internal static class PackedLeaf
 
     public static ItemTree Unpack(ItemTree kept)
     {
-        if (kept.Root is not (byte[] packed and [0, ..])) return kept;
+        if (kept.Root is not (byte[] packed and [0, not 0, ..])) return kept;
 
         ref var last = ref _lastUnpacked;
         if (last.Packed != packed) last = (packed, Unpack(packed));

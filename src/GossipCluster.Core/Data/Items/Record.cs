@@ -55,6 +55,12 @@ public enum RecordKind : byte
 
     /// <summary>In a snapshot: a part of some <see cref="Core.Data.Replicas.IDerivedData"/>, such as an index.</summary>
     Derived = 17,
+
+    /// <summary>The <see cref="KeyStates"/> of a peer, which replace a key whose row is lost. Never accepted from peers.</summary>
+    RowRepair = 18,
+
+    /// <summary>A row that a snapshot needs: its number (8) and its bytes. It goes into the file of rows, and is never staged.</summary>
+    Row = 19,
 }
 
 /// <summary>One input that changes the durable state of a replica: the unit of the commit log, of sync and of handoff.</summary>
@@ -83,7 +89,7 @@ public readonly record struct Record(RecordKind Kind, ReadOnlyMemory<byte> Bytes
     public static Record Read(ref WireReader reader)
     {
         var kind = reader.ReadByte();
-        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.Derived) reader.Fail("the kind of a record, 1 to 17");
+        if (kind is < (byte)RecordKind.Delta or > (byte)RecordKind.RowRepair) reader.Fail("the kind of a record, 1 to 18");
         return new Record((RecordKind)kind, LargeBytes.CopyOf(reader.ReadPrefixed()));
     }
 }

@@ -30,7 +30,7 @@ public sealed class ReplicaTable
     /// <summary>Creates a table that shares its slots with another one, and has a copy of its renamings.</summary>
     internal ReplicaTable(ReplicaTable other)
     {
-        (_ids, _slots, _alone, HasRenamings) = (other._ids, other._slots, other._alone, other.HasRenamings);
+        (_ids, _slots, _alone, RenamingCount) = (other._ids, other._slots, other._alone, other.RenamingCount);
         foreach (var (slot, renamings) in other._renamings) _renamings[slot] = [.. renamings];
         foreach (var (slot, sources) in other._sources) _sources[slot] = [.. sources];
     }
@@ -65,7 +65,10 @@ public sealed class ReplicaTable
     }
 
     /// <summary>True if some dots have new names.</summary>
-    internal bool HasRenamings { get; private set; }
+    internal bool HasRenamings => RenamingCount > 0;
+
+    /// <summary>Grows whenever dots get new names.</summary>
+    internal int RenamingCount { get; private set; }
 
     /// <summary>Gives dots of an id new names. Older renamings that lead to these dots now lead to the new names directly.</summary>
     internal void Rename(Renaming renaming)
@@ -206,7 +209,7 @@ public sealed class ReplicaTable
         _alone.Clear();
         _renamings.Clear();
         _sources.Clear();
-        HasRenamings = false;
+        RenamingCount = 0;
         foreach (var id in other._ids) SlotOf(id);
         foreach (var renaming in other.Renamings) Add(renaming);
     }
@@ -215,7 +218,7 @@ public sealed class ReplicaTable
     {
         if (!_renamings.TryGetValue(renaming.From, out var list)) _renamings[renaming.From] = list = [];
         list.Add(renaming);
-        HasRenamings = true;
+        RenamingCount++;
         SourcesOf(renaming.To).Add(renaming.From);
     }
 

@@ -65,7 +65,9 @@ internal sealed class AuditRepairs(DurableState durable, PendingChanges pending,
         var items = await ItemCodec.Read(input, slots, Table, new KeyEditor(), slicer);
         var isRead = repair.Kind == RecordKind.AuditRepair && input.End("the end of a repair");
         if (!isRead || !await HasOnlySeenDots(items, slicer)) return RepairResult.Refused;
-        var present = await StateHash.Of(key, pending.TreeOf(key), Table, slicer);
+        if (await pending.Load(key, slicer) is not { } before) return RepairResult.Refused;
+
+        var present = await StateHash.Of(key, before, Table, slicer);
         var wanted = await StateHash.Of(key, items, Table, slicer);
 
         // The same repair was applied before.
@@ -80,7 +82,7 @@ internal sealed class AuditRepairs(DurableState durable, PendingChanges pending,
             await slicer.Visit(slice.ByteCount);
         }
 
-        pending.Gathering.Change(key, items, unchecked(wanted - present));
+        pending.Gathering.Change(key, before, items, unchecked(wanted - present));
         pending.Gathering.Add(repair);
         return RepairResult.Staged;
     }

@@ -26,7 +26,7 @@ public sealed class AuditView
     private const int BytesPerKey = 512;
 
     private readonly DurableState _state;
-    private readonly Dictionary<Key, ItemTree> _kept = [];
+    private readonly Dictionary<Key, KeyEntry> _kept = [];
     private readonly UInt128[] _written;
     private readonly Action<Key, ItemTree>? _visit;
 
@@ -35,12 +35,17 @@ public sealed class AuditView
 
     // The state hashes of large keys, so that a comparison need not read them again.
     private readonly Dictionary<Key, UInt128> _hashes = [];
+
+    // The cold keys that were found and are not read yet. A view with a visitor skips them.
+    private readonly Queue<KeyEntry> _cold = new();
+    private readonly RowsAhead _rows;
     private ulong _position;
 
     internal AuditView(DurableState state, Action<Key, ItemTree>? visit)
     {
         (_state, _visit, _written, Clock) = (state, visit, state.HashTree.Leaves.ToArray(), state.Clock.ToSet());
         ClockFingerprint = Fingerprint(Clock);
+        _rows = new RowsAhead(state.Cold);
     }
 
     /// <summary>The clock of the state.</summary>
@@ -53,7 +58,7 @@ public sealed class AuditView
     public MerkleTree Tree { get; } = new();
 
     /// <summary>True if all items have been read.</summary>
-    public bool IsWalked => _position == KeyTable.WalkEnd && _large.Count == 0;
+    public bool IsWalked => _position == KeyTable.WalkEnd && _large.Count == 0 && _cold.Count == 0;
 
     /// <summary>True if the view can no longer be used, because the replica replaced its whole state or changed too many keys.</summary>
     public bool IsBroken { get; private set; }
@@ -68,7 +73,7 @@ public sealed class AuditView
         return System.IO.Hashing.XxHash128.HashToUInt128(clock.ToBytes());
     }
 
-    /// <summary>Reads more items, until the given number of keys is reached or all have been read.</summary>
+    /// <summary>Reads more items, until the given number of keys is reached, all have been read, or rows must be loaded.</summary>
     /// <param name="keysMax">The number of keys. One table of at most <see cref="KeyTable.BucketKeysMax"/> keys may go beyond it. A large key counts as many.</param>
     /// <returns>The number of keys read.</returns>
     public int Walk(int keysMax)
@@ -83,17 +88,27 @@ public sealed class AuditView
                 continue;
             }
 
-            var step = _state.Keys.Walk(_position, out var range, out _position);
-            foreach (var (key, tree) in step)
+            if (_cold.TryPeek(out var cold))
             {
-                if (!_kept.ContainsKey(key)) Take(key, tree);
+                if (!TryRead(cold)) break;
+
+                keys += 1 + (_cold.Dequeue().ByteCount / BytesPerKey);
+                continue;
+            }
+
+            var step = _state.Keys.Walk(_position, out var range, out _position);
+            foreach (var entry in step)
+            {
+                if (!_kept.ContainsKey(entry.Key)) Take(entry);
                 keys++;
             }
 
-            foreach (var (key, tree) in _kept)
+            foreach (var entry in _kept.Values)
             {
-                if (range.Contains(key)) Take(key, tree);
+                if (range.Contains(entry.Key)) Take(entry);
             }
+
+            _rows.Plan(_cold);
         }
 
         return keys;
@@ -112,7 +127,7 @@ public sealed class AuditView
     /// <summary>The keys of a leaf with their state hashes, in any order. The hashes come from the items, not from the hash tree.</summary>
     public IEnumerable<(Key Key, UInt128 Hash)> KeysOf(int leaf) =>
         _state.Keys.Of(new HashRange((uint)leaf, BitOperations.Log2(MerkleTree.LeafCount))).Where(entry => !_kept.ContainsKey(entry.Key))
-            .Concat(_kept.Where(entry => !entry.Value.IsEmpty && MerkleTree.LeafOf(entry.Key.Hash) == leaf))
+            .Concat(_kept.Values.Where(entry => !entry.IsEmpty && MerkleTree.LeafOf(entry.Key.Hash) == leaf))
             .Select(entry => (entry.Key, HashOf(entry.Key, entry.Value)));
 
     /// <summary>The state hash of a key; 0 if the key does not exist.</summary>
@@ -126,9 +141,9 @@ public sealed class AuditView
         _state.Options.Limits.IsHuge(TreeOf(key)) || !LargeBytes.HasRoomFor(TreeOf(key).ByteCount, KeySnapshot.CopiesOfState);
 
     /// <summary>Keeps the items of a key that is about to change.</summary>
-    internal void Keep(Key key, ItemTree tree)
+    internal void Keep(KeyEntry entry)
     {
-        if (IsBroken || !_kept.TryAdd(key, tree) || _kept.Count <= KeptKeysMax) return;
+        if (IsBroken || !_kept.TryAdd(entry.Key, entry) || _kept.Count <= KeptKeysMax) return;
         Break();
     }
 
@@ -141,15 +156,44 @@ public sealed class AuditView
     /// <summary>Follows a correction of a leaf in the replica's tree, so that later differences are computed from the corrected hash.</summary>
     internal void Correct(int leaf, UInt128 drift) => _written[leaf] = unchecked(_written[leaf] + drift);
 
-    private ItemTree TreeOf(Key key) => _kept.TryGetValue(key, out var tree) ? tree : _state.TreeOf(key);
+    /// <summary>A key becomes cold, and leaves the replica's tree. The view will find it as a stub, unless it has the key already.</summary>
+    internal void NoteCooled(Key key, UInt128 difference)
+    {
+        if (!_kept.ContainsKey(key) && KeyTable.PositionOf(key) >= _position) Correct(MerkleTree.LeafOf(key.Hash), difference);
+    }
+
+    private ItemTree TreeOf(Key key) => _kept.TryGetValue(key, out var kept) ? kept.Value : _state.TreeOf(key);
+
+    /// <summary>False while the row is on its way. A row that cannot be read breaks the view.</summary>
+    private bool TryRead(KeyEntry cold)
+    {
+        if (!_rows.Has(cold) && !_rows.IsLoading) _rows.Begin(cold);
+        if (!_rows.Has(cold)) return false;
+        if (_rows.Take(cold) is not { } items)
+        {
+            Break();
+            return false;
+        }
+
+        // The replica's tree has no cold keys.
+        Correct(MerkleTree.LeafOf(cold.Key.Hash), Read(cold.Key, items));
+        return true;
+    }
 
     private UInt128 HashOf(Key key, ItemTree tree) =>
         IsWalked && _hashes.TryGetValue(key, out var hash) ? hash : StateHash.Of(key, tree, _state.Table);
 
-    private void Take(Key key, ItemTree tree)
+    private void Take(KeyEntry entry)
     {
-        if (tree.IsEmpty) return;
+        if (entry.IsEmpty) return;
         KeysWalked++;
+        if (entry.IsCold)
+        {
+            if (_visit is null) _cold.Enqueue(entry);
+            return;
+        }
+
+        var (key, tree) = entry;
         if (tree.ByteCount < _state.Options.LargeKeyBytes) Read(key, tree);
         else foreach (var slice in tree.Slices(_state.Options.SliceBytes)) _large.Enqueue((key, slice));
     }

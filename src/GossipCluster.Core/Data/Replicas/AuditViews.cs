@@ -12,8 +12,11 @@ internal sealed class AuditViews(DurableState durable)
 
     private readonly List<AuditView> _views = [];
 
-    /// <summary>How often an open view has kept <see cref="IsUndamaged"/> from checking.</summary>
+    /// <summary>How often an open view has kept <see cref="IsUndamaged"/> from checking, or a key could not be read.</summary>
     public long PostponedCheckCount { get; private set; }
+
+    /// <summary>True while an audit or a check reads an earlier state.</summary>
+    public bool AreOpen => _views.Count > 0;
 
     /// <summary>Creates a view of the durable state; null if there are too many. The caller must <see cref="Release"/> it.</summary>
     /// <param name="visit">Receives each key with its items when the view reads them. A large key comes in several calls.</param>
@@ -59,15 +62,25 @@ internal sealed class AuditViews(DurableState durable)
 
         // A copy, because a commit may change the keys during a pause.
         var keys = durable.Keys.Of(new HashRange((uint)leaf, BitOperations.Log2(MerkleTree.LeafCount))).ToList();
+        keys.RemoveAll(entry => entry.IsCold);
         await slicer.Visit(KeyPage.BytesMax);
         foreach (var (other, items) in keys) drift = unchecked(drift - await StateHash.Of(other, items, durable.Table, slicer));
         return drift == 0;
     }
 
+    /// <summary>The cleanup has left a key for its next turn.</summary>
+    public void PostponeCheck() => PostponedCheckCount++;
+
     /// <summary>Gives each view the items of a key that is about to change.</summary>
     public void Keep(Key key)
     {
-        foreach (var view in _views) view.Keep(key, durable.TreeOf(key));
+        foreach (var view in _views) view.Keep(durable.EntryOf(key));
+    }
+
+    /// <inheritdoc cref="AuditView.NoteCooled"/>
+    public void NoteCooled(Key key, UInt128 difference)
+    {
+        foreach (var view in _views) view.NoteCooled(key, difference);
     }
 
     public void BreakAll() => _views.ForEach(view => view.Break());

@@ -14,14 +14,17 @@ internal sealed class BackupView(DurableState durable, long time)
     private readonly KeyBucket[] _buckets = durable.Keys.Freeze();
 
     // Notes must be read with the names that the items have now.
-    private readonly ReplicaTable _names = new(durable.Table);
+    private readonly ReplicaTable _names = durable.Cold.Rules.Frozen(durable.Table);
 
     /// <summary>For each leaf of a <see cref="MerkleTree"/>, the sum of the <see cref="ContentHash"/>es of its keys.</summary>
     public async Sliced<ImmutableArray<UInt128>> HashLeaves(Slicer slicer)
     {
         var hashes = new MerkleTree();
-        foreach (var (key, tree) in _buckets.SelectMany(bucket => bucket))
-            hashes.Add(key.Hash, await ContentHash.Of(key, tree, _names, slicer));
+        foreach (var entry in _buckets.SelectMany(bucket => bucket.Entries(cold: null)))
+        {
+            hashes.Add(entry.Key.Hash, entry.Stub?.Hash ?? await ContentHash.Of(entry.Key, entry.Value, _names, slicer));
+            await slicer.Visit(Slicer.LookupBytes);
+        }
 
         return hashes.Leaves.ToImmutableArray();
     }
@@ -45,8 +48,10 @@ internal sealed class BackupView(DurableState durable, long time)
 
         var options = durable.Options;
         var pieces = new KeyPieces(options.Limits.WholeKeyBytesMax, options.LargeKeyBytes) { AreReadable = true };
-        return new FrozenReplica(transfer, _clock, durable.Table, [.. selected, .. records], pieces, [])
+        return new FrozenReplica(transfer, _clock, _names, [.. selected, .. records], pieces, [])
         {
+            Cold = durable.Cold,
+            VisibleAt = time,
             RecordCount = records.Sum(part => part.Count),
             LargeBytesMin = options.LargeKeyBytes,
         };
@@ -57,10 +62,13 @@ internal sealed class BackupView(DurableState durable, long time)
     private async Sliced<KeyBucket> VisibleIn(KeyBucket part, Slicer slicer, Func<Key, bool> isWanted)
     {
         var changes = new List<(Key, ItemTree)>();
-        foreach (var (key, tree) in part)
+        foreach (var entry in part.Entries(cold: null))
         {
-            var visible = isWanted(key) ? await KeyScan.VisibleOf(tree, _names, time, slicer) : default;
-            if (!visible.IsSameAs(tree)) changes.Add((key, visible));
+            // The items of a cold key are chosen when its chunk is built.
+            var tree = entry.InMemory;
+            if (!isWanted(entry.Key)) changes.Add((entry.Key, ItemTree.Empty));
+            else if (await KeyScan.VisibleOf(tree, _names, time, slicer) is var visible && !visible.IsSameAs(tree))
+                changes.Add((entry.Key, visible));
             await slicer.Visit(Slicer.LookupBytes);
         }
 

@@ -39,8 +39,8 @@ public sealed class Batch
     /// <summary>True if the batch has a record that changes the replica as a whole. Nothing can be staged until it is committed.</summary>
     public bool IsAlone { get; private set; }
 
-    /// <summary>The changed keys with their new items, and what they add to the hash tree.</summary>
-    internal Dictionary<Key, (ItemTree Tree, UInt128 HashDifference)> Changes => Readable.Changes;
+    /// <summary>The changed keys with their items before and after the batch, and what they add to the hash tree.</summary>
+    internal Dictionary<Key, (ItemTree Before, ItemTree Tree, UInt128 HashDifference)> Changes => Readable.Changes;
 
     /// <summary>The new entries of the log. Their ranges of dots are added to the clock.</summary>
     internal List<LogEntry> LogEntries => Readable.LogEntries;
@@ -86,10 +86,11 @@ public sealed class Batch
         (_alone, IsAlone) = (apply, true);
     }
 
-    internal void Change(Key key, ItemTree tree, UInt128 hashDifference)
+    /// <summary>The batch keeps the earlier items, so that its commit never needs the disk.</summary>
+    internal void Change(Key key, ItemTree before, ItemTree tree, UInt128 hashDifference)
     {
-        ref var change = ref CollectionsMarshal.GetValueRefOrAddDefault(Changes, key, out _);
-        change = (tree, unchecked(change.HashDifference + hashDifference));
+        ref var change = ref CollectionsMarshal.GetValueRefOrAddDefault(Changes, key, out var isChanged);
+        change = (isChanged ? change.Before : before, tree, unchecked(change.HashDifference + hashDifference));
     }
 
     /// <summary>Applies a record that stands alone, and releases what it holds: that may be a whole partition.</summary>
@@ -155,7 +156,7 @@ public sealed class Batch
 
         public List<Record> Records { get; } = [];
 
-        public Dictionary<Key, (ItemTree Tree, UInt128 HashDifference)> Changes { get; } = [];
+        public Dictionary<Key, (ItemTree Before, ItemTree Tree, UInt128 HashDifference)> Changes { get; } = [];
 
         public List<LogEntry> LogEntries { get; } = [];
     }

@@ -18,6 +18,14 @@ internal sealed class Cleanup(
     // A key that is gone costs little, so a step passes over this many for each key that it may look into.
     private const int GonePerKey = 16;
 
+    private const int ColdKeysMax = 64;
+
+    // Cold keys that may have expired, while their rows are loaded.
+    private readonly List<KeyEntry> _cold = [];
+
+    /// <summary>True if the last search for expired keys has left some for the next one, because their rows were on disk.</summary>
+    public bool WaitsForRows => _cold.Count > 0;
+
     public KeyEnds Ends { get; } = new(durable);
 
     /// <summary>True if a write with an id was applied here that is not settled yet.</summary>
@@ -61,18 +69,28 @@ internal sealed class Cleanup(
     {
         queues.NoteSettled(settled.UpTo);
         if (AreQueuesAhead) return 0;
+        _cold.Clear();
         var (now, count) = (time(), 0);
         writes.ForgetIdle(now);
-        for (; count < keysMax && Expiring.TryTake(now, out var key); count++)
+        for (; count < keysMax && _cold.Count < ColdKeysMax && Expiring.TryTake(now, out var key); count++)
         {
-            var tree = pending.TreeOf(key);
+            var entry = pending.EntryOf(key);
+            if (!durable.Cold.IsReady(entry))
+            {
+                _cold.Add(entry);
+                continue;
+            }
+
+            var tree = entry.Value;
             if (tree.IsEmpty || Aliases.IsAllOf(tree)) continue;
             queues.Ended.Set(key, now);
             if (NextEndOf(tree, now) is > 0 and var end) durable.Keys.LookAgainAt(key, end);
-            else if (tree.IsSameAs(durable.TreeOf(key))) NoteExpired(key, tree, now, found);
+            else if (entry.IsCold || tree.IsSameAs(durable.InMemory(key))) NoteExpired(key, tree, now, found);
             else Expiring.Add(key, now + 1); // Readers get the durable state, in which the key may not have expired.
         }
 
+        foreach (var entry in _cold) Expiring.Add(entry.Key, now);
+        durable.Cold.TryWarm(_cold);
         return count;
     }
 
@@ -80,7 +98,9 @@ internal sealed class Cleanup(
     /// <remarks>If <paramref name="deletes"/> is false, another replica deletes it, and this one only checks that it is gone.</remarks>
     public async Sliced<Delta?> StageEnded(Key key, bool deletes, Slicer slicer)
     {
-        var (delta, _) = await StageSettled(key, deletes, slicer);
+        var isReadable = await pending.Load(key, slicer) is not null;
+        var (delta, _) = isReadable ? await StageSettled(key, deletes, slicer) : default;
+        if (!isReadable) queues.AddWithNotes(key);
         queues.Ended.Remove(key);
         return delta;
     }
@@ -102,7 +122,14 @@ internal sealed class Cleanup(
                 continue;
             }
 
-            var tree = pending.TreeOf(key);
+            if (await pending.Load(key, slicer) is not { } tree)
+            {
+                queues.RemoveFirstWithNotes();
+                queues.AddWithNotes(key);
+                views.PostponeCheck();
+                break;
+            }
+
             budget -= tree.IsEmpty ? 1 : GonePerKey;
             var expiry = Ends.FreshExpiryOf(key, tree, time());
             var (delta, nextDueAt) = await StageSettled(key, deletes, slicer);
@@ -164,7 +191,7 @@ internal sealed class Cleanup(
     {
         foreach (var key in pending.ChangedKeys)
         {
-            if (durable.TreeOf(key) is { IsEmpty: false, CanExpire: true }) Expiring.Add(key, 0);
+            if (durable.EntryOf(key) is { IsCold: true } or { InMemory: { IsEmpty: false, CanExpire: true } }) Expiring.Add(key, 0);
         }
     }
 

@@ -35,6 +35,9 @@ internal sealed class CleanupQueues
     /// <summary>When the newest id of a write in the items was made, in milliseconds since 1970 UTC.</summary>
     public long LastMadeAt { get; private set; }
 
+    /// <summary>True if the cleanup will look at the key again.</summary>
+    public bool Has(Key key) => _withNotes.ContainsKey(key) || Ended.TimeOf(key) < Lifespan.Never;
+
     /// <summary>Queues a key, or gives a queued one another time: see <see cref="FirstWithNotes"/>.</summary>
     public void AddWithNotes(Key key, long dueAt = 0)
     {
@@ -77,6 +80,13 @@ internal sealed class CleanupQueues
     {
         foreach (ref readonly var item in slice) NoteItem(key, item.Path, item.Payload, item.ByteCount);
         if (!slice.IsEmpty && SweeperOf(slice.RootByte)?.AreIn(slice, tree) == true) AddWithNotes(key);
+    }
+
+    /// <summary>Notes a cold key of a snapshot, apart from its end.</summary>
+    public void NoteStub(Key key, Stub stub)
+    {
+        if (stub.HasNotes) AddWithNotes(key);
+        LastMadeAt = Math.Max(LastMadeAt, stub.LastMadeAt);
     }
 
     /// <summary>Notes a new item, apart from its end.</summary>

@@ -11,6 +11,7 @@ internal static class DamageInjector
     public static bool Spoil(Replica replica, Key key, DamageKind kind)
     {
         var tree = replica.Durable.TreeOf(key);
+        Thaw(replica, key);
         var editor = new KeyEditor().Start(tree, Slicer.Unlimited);
         foreach (ref readonly var item in tree)
         {
@@ -31,6 +32,7 @@ internal static class DamageInjector
     public static bool Resurrect(Replica replica, Key key, Record state)
     {
         if (!KeyStates.TryRead(state.Bytes, replica.Table, out var read, out _) || read.Entries[0].Items.IsEmpty) return false;
+        Thaw(replica, key);
         replica.Durable.Put(key, read.Entries[0].Items);
         return true;
     }
@@ -41,6 +43,14 @@ internal static class DamageInjector
         replica.Pending.RequireOpen();
         if (replica.Repairs.Of(key, [replica.StateOf(key)], Slicer.Unlimited).GetResult() is { } record)
             replica.Pending.Gathering.Add(record);
+    }
+
+    private static void Thaw(Replica replica, Key key)
+    {
+        if (!replica.Durable.EntryOf(key).IsCold) return;
+
+        replica.Views.Keep(key);
+        replica.Durable.Thaw(key, replica.Durable.TreeOf(key));
     }
 }
 

@@ -34,7 +34,7 @@ public sealed class Drafts
         _join = new KeyJoin(replica.Table, _changes, queues: null);
         _writes = new LocalWrites(replica.Durable, _changes, _join, delta, replica.Settled);
         _delta = delta;
-        _treeOf = _changes.TreeOf;
+        _treeOf = key => _changes.EntryOf(key).InMemory;
     }
 
     /// <summary>The durable dots at the start, and those of the operations since.</summary>
@@ -83,19 +83,30 @@ public sealed class Drafts
         where T : class, IWorkspace, new() => _writes.Workspace(static (_, _, _) => new T());
 
     /// <summary>The size of a key's items.</summary>
-    public int BytesOf(Key key) => _changes.TreeOf(key).ByteCount;
+    public int BytesOf(Key key) => _changes.EntryOf(key).ByteCount;
 
     /// <summary>The size that they had before the batch.</summary>
-    public int DurableBytesOf(Key key) => _replica.Durable.TreeOf(key).ByteCount;
+    public int DurableBytesOf(Key key) => _replica.Durable.EntryOf(key).ByteCount;
 
     /// <summary>The items of a key, with all drafted changes.</summary>
     public ItemTree TreeOf(Key key) => _changes.TreeOf(key);
 
+    /// <summary>A key, with all drafted changes. This never reads the disk.</summary>
+    public KeyEntry EntryOf(Key key) => _changes.EntryOf(key);
+
     /// <summary>True if a key has a value, even one that has expired.</summary>
-    public bool HasValue(Key key) => ValueReader.Exists(_changes.TreeOf(key), _replica.Table, now: 0);
+    public bool HasValue(Key key) =>
+        _changes.EntryOf(key) is var entry && (entry.Stub?.HasValue ?? ValueReader.Exists(entry.Value, _replica.Table, now: 0));
+
+    /// <summary>Brings a cold key into the cache without blocking the shard, for the steps that follow at once.</summary>
+    /// <exception cref="RowUnavailableException">The disk has failed. The drafter passes the request to another node.</exception>
+    public async Sliced Load(Key key, Slicer slicer)
+    {
+        if (Durable.Keys.ColdCount > 0 && await _changes.Load(key, slicer) is null) throw new RowUnavailableException(key);
+    }
 
     /// <inheritdoc cref="Aliases.NameOf"/>
-    public Key NameOf(Key key) => Aliases.NameOf(key, _changes.TreeOf(key));
+    public Key NameOf(Key key) => Aliases.NameOf(key, _treeOf(key));
 
     /// <inheritdoc cref="Aliases.HomeOf"/>
     public Key HomeOf(Key name) => name.IsAtomic ? Aliases.HomeOf(name, _treeOf) : name;
@@ -151,6 +162,7 @@ public sealed class Drafts
     /// <summary>Deletes a key that has expired. Otherwise a later proposer with a slower clock would find it again.</summary>
     public async Sliced DeleteIfExpired(Key key, long now, Slicer slicer)
     {
+        await Load(key, slicer);
         var (tree, table) = (_writes.Start(key), _replica.Table);
         if (tree.IsEmpty || !tree.CanExpire || ValueReader.Exists(tree, table, now) || !ValueReader.Exists(tree, table, now: 0)) return;
 

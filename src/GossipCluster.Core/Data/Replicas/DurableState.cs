@@ -2,6 +2,7 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Data.Replicas;
 
@@ -12,6 +13,8 @@ public sealed class DurableState
     {
         Options = options;
         Log = new DeltaLog(Table, options.LogDeltaBytesMax, options.LogEntriesMax);
+        Cold = new ColdRows(Table, options.RowFile, options.ColdRules, options.LargeKeyBytes);
+        Keys = new KeyTable(Cold);
     }
 
     /// <summary>The options of the replica.</summary>
@@ -24,8 +27,12 @@ public sealed class DurableState
     public DotSet.Builder Clock { get; } = new();
 
     /// <summary>The items of each key.</summary>
-    public KeyTable Keys { get; internal set; } = new();
+    public KeyTable Keys { get; internal set; }
 
+    /// <summary>Reads the items of cold keys.</summary>
+    public ColdRows Cold { get; }
+
+    /// <summary>The hashes of the keys in memory. A row has its own checksum, and a renaming would change its hash.</summary>
     internal MerkleTree HashTree { get; private set; } = new();
 
     internal DeltaLog Log { get; }
@@ -53,8 +60,27 @@ public sealed class DurableState
         }
     }
 
-    /// <summary>The items of a key; empty if there is no such key.</summary>
+    /// <summary>The items of a key; empty if there is no such key. See <see cref="KeyEntry.Value"/> for a cold key.</summary>
     public ItemTree TreeOf(Key key) => Keys[key];
+
+    /// <inheritdoc cref="KeyTable.EntryOf"/>
+    public KeyEntry EntryOf(Key key) => Keys.EntryOf(key);
+
+    /// <inheritdoc cref="KeyEntry.InMemory"/>
+    public ItemTree InMemory(Key key) => EntryOf(key).InMemory;
+
+    /// <summary>True if <see cref="TreeOf"/> would not wait for the disk.</summary>
+    public bool IsReady(Key key) => Keys.ColdCount == 0 || Cold.IsReady(EntryOf(key));
+
+    /// <summary>The items that a key has at the start of the call; null if it is cold and the disk has failed.</summary>
+    public Sliced<ItemTree?> Load(Key key, Slicer slicer) => Cold.Load(EntryOf(key), slicer);
+
+    /// <summary>Calls an action once a key <see cref="IsReady"/>, perhaps at once. It gets false if the disk has failed.</summary>
+    internal void WhenReady(Key key, Action<bool> then)
+    {
+        if (IsReady(key)) then(true);
+        else Cold.WhenLoaded(EntryOf(key), () => then(IsReady(key)));
+    }
 
     /// <inheritdoc cref="Placeholder.OrItems"/>
     internal ItemTree ForWholeRead(ItemTree tree, long now) => Placeholder.OrItems(tree, Options.Limits, Table, now);
@@ -66,8 +92,21 @@ public sealed class DurableState
         Keys.Put(key, tree);
     }
 
+    /// <summary>Brings a key that is about to change into memory, if it is cold.</summary>
+    /// <param name="key">The key.</param>
+    /// <param name="items">What its row has; empty if the row is lost. What features have computed from it is then unknown too.</param>
+    internal void Thaw(Key key, ItemTree items)
+    {
+        if (Keys.ColdCount == 0 || EntryOf(key).Stub is not { } stub) return;
+
+        Cold.Cache.Remove(stub.Row);
+        Keys.Put(key, items);
+        HashTree.Add(key.Hash, StateHash.Of(key, items, Table));
+        foreach (var derived in items.IsEmpty ? Derived.All : []) derived.Clear();
+    }
+
     /// <inheritdoc cref="Aliases.HomeOf"/>
-    public Key HomeOf(Key name) => name.IsAtomic ? Aliases.HomeOf(name, TreeOf) : name;
+    public Key HomeOf(Key name) => name.IsAtomic ? Aliases.HomeOf(name, InMemory) : name;
 
     /// <summary>The dots that the log attributes to a key. They are all of its dots only if the log has the whole clock.</summary>
     internal DotSet LoggedDotsOf(Key key) => Log.DotsOf(key).Intersect(Clock.ToSet());
@@ -81,7 +120,7 @@ public sealed class DurableState
 
     internal void Clear()
     {
-        (Keys, HashTree) = (new KeyTable(), new MerkleTree());
+        (Keys, HashTree) = (new KeyTable(Cold), new MerkleTree());
         Clock.Clear();
         Log.Clear();
         foreach (var derived in Derived.All) derived.Clear();

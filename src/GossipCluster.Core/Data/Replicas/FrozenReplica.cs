@@ -49,6 +49,12 @@ public sealed class FrozenReplica
     /// <summary>The number of places: that of the keys, unless some are divided.</summary>
     public int PlaceCount { get; }
 
+    /// <summary>Reads the cold keys; null if there are none. Their rows must stay while this object is in use.</summary>
+    internal ColdRows? Cold { get; init; }
+
+    /// <summary>In a backup: the time at which the items of a cold key must be visible. The other keys have only such items.</summary>
+    internal long? VisibleAt { get; init; }
+
     /// <summary>In a snapshot: how many places the keys before these have taken. The records count from there.</summary>
     internal int PlacesBefore { get; init; }
 
@@ -61,6 +67,24 @@ public sealed class FrozenReplica
     /// <summary>In a backup: a larger key that is not divided begins a chunk, for <see cref="LargeKeyAt"/>.</summary>
     internal long LargeBytesMin { get; init; } = long.MaxValue;
 
+    /// <summary>The rows that it needs.</summary>
+    internal IEnumerable<long> Rows => Entries.Where(entry => entry.IsCold).Select(entry => entry.Stub!.Value.Row);
+
+    private IEnumerable<KeyEntry> Entries => _buckets.SelectMany(bucket => bucket.Entries(cold: null));
+
+    /// <summary>Like <see cref="Chunk"/>. Returns null if the disk has not delivered a row.</summary>
+    internal async Sliced<(Record Chunk, int Next)?> TryChunk(int from, int bytesMax, Slicer slicer)
+    {
+        try
+        {
+            return await Chunk(from, bytesMax, slicer);
+        }
+        catch (RowUnavailableException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Builds a chunk that has whole keys, or one piece of a key.</summary>
     /// <param name="from">0 to <see cref="PlaceCount"/> - 1: where the previous chunk ended.</param>
     /// <param name="bytesMax">The size at which the chunk ends, in bytes. The last key or the piece may go beyond it.</param>
@@ -72,8 +96,13 @@ public sealed class FrozenReplica
         var ids = new LocalIds(_table);
         var next = from;
         var count = 0;
-        foreach (var (key, tree, piece) in PlacesFrom(from))
+        RowsAhead? rows = null;
+        foreach (var (entry, piece) in PlacesFrom(from))
         {
+            if (entry.IsCold) rows ??= PlanRows(next, bytesMax - body.Length);
+
+            var key = entry.Key;
+            var tree = entry.IsCold ? await Load(entry, rows!, slicer) : entry.Value;
             if (piece is { } index)
             {
                 if (count > 0) break;
@@ -104,8 +133,8 @@ public sealed class FrozenReplica
 
     /// <summary>A large key that is not divided, without a copy of its items. Any thread may read it. Null for other places.</summary>
     internal (Key Key, ItemTree Tree, ReplicaTable Table)? LargeKeyAt(int place) =>
-        PlacesFrom(place).FirstOrDefault() is (var key, var tree, Piece: null) && tree.ByteCount > LargeBytesMin
-            ? (key, tree, new ReplicaTable(_table))
+        PlacesFrom(place).FirstOrDefault() is (var entry, Piece: null) && entry.InMemory.ByteCount > LargeBytesMin
+            ? (entry.Key, entry.Value, new ReplicaTable(_table))
             : null;
 
     /// <summary>Builds the last record of the transfer, which puts all chunks into effect at once.</summary>
@@ -136,6 +165,20 @@ public sealed class FrozenReplica
         return end;
     }
 
+    private RowsAhead PlanRows(int place, int bytesMax)
+    {
+        var bytes = 0L;
+        var rows = new RowsAhead(Cold!, _table);
+        rows.Plan(PlacesFrom(place).Select(next => next.Entry).TakeWhile(entry => (bytes += entry.ByteCount) - entry.ByteCount < bytesMax));
+        return rows;
+    }
+
+    private async Sliced<ItemTree> Load(KeyEntry entry, RowsAhead rows, Slicer slicer)
+    {
+        var items = await rows.ItemsOf(entry, slicer) ?? throw new RowUnavailableException(entry.Key);
+        return VisibleAt is { } time ? await KeyScan.VisibleOf(items, _table, time, slicer) : items;
+    }
+
     private int PlacesOf(KeyBucket bucket)
     {
         var places = bucket.Count;
@@ -145,7 +188,7 @@ public sealed class FrozenReplica
     }
 
     /// <summary>The piece is null for a whole key.</summary>
-    private IEnumerable<(Key Key, ItemTree Tree, int? Piece)> PlacesFrom(int place)
+    private IEnumerable<(KeyEntry Entry, int? Piece)> PlacesFrom(int place)
     {
         for (var i = 0; i < _buckets.Length; i++)
         {
@@ -158,10 +201,10 @@ public sealed class FrozenReplica
             // Without pieces, a place is a key. The keys of earlier chunks then need not be unpacked again.
             var skipped = _placesOfBucket[i] == _buckets[i].Count ? place : 0;
             place -= skipped;
-            foreach (var (key, tree) in _buckets[i].After(skipped))
+            foreach (var entry in _buckets[i].Entries(cold: null, skipped))
             {
-                var count = _pieces.CountOf(tree);
-                for (var piece = place; piece < count; piece++) yield return (key, tree, _pieces.Divides(tree) ? piece : null);
+                var count = _pieces.CountOf(entry.Kept);
+                for (var piece = place; piece < count; piece++) yield return (entry, _pieces.Divides(entry.Kept) ? piece : null);
                 place = Math.Max(0, place - count);
             }
         }

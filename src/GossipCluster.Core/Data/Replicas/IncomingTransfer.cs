@@ -6,9 +6,9 @@ using GossipCluster.Core.Wire;
 namespace GossipCluster.Core.Data.Replicas;
 
 /// <summary>Keeps the chunks of a full transfer or of a snapshot, until its end puts all of them into effect.</summary>
-internal sealed class IncomingTransfer
+internal sealed class IncomingTransfer(ColdRows cold)
 {
-    private KeyTable _keys = new();
+    private KeyTable _keys = new(cold);
     private (ulong Transfer, int NextKey) _staged;
 
     // Only a faulty sender repeats a key or an item. The end of its transfer is refused.
@@ -23,10 +23,16 @@ internal sealed class IncomingTransfer
     /// <summary>The approximate memory that the durable chunks take.</summary>
     public long Bytes => _keys.Bytes;
 
+    /// <summary>The keys that have arrived.</summary>
+    public KeyTable Keys => _keys;
+
+    /// <summary>True if the keys are those of this replica in its own snapshot, and not those of a peer.</summary>
+    public bool IsOwnState { get; private set; }
+
     /// <summary>The keys of a transfer with so many places; null if they have not all arrived, each once.</summary>
     /// <remarks>An empty partition has no chunks, even if those of another transfer are stored here.</remarks>
     public KeyTable? KeysOf(ulong transfer, int places) =>
-        Progress?.Transfer != transfer ? places == 0 ? new KeyTable() : null
+        Progress?.Transfer != transfer ? places == 0 ? new KeyTable(cold) : null
         : Progress.Value.NextKey == places && !_hasRepeats ? _keys
         : null;
 
@@ -62,10 +68,11 @@ internal sealed class IncomingTransfer
     }
 
     /// <summary>Stores a page of a snapshot. It takes no places. A page of another transfer discards the stored keys.</summary>
-    public void Keep(ulong transfer, HashRange range, KeyPage page)
+    public void Keep(ulong transfer, HashRange range, KeyPage page, bool isOwnState)
     {
         if (Progress?.Transfer != transfer) Discard();
         _hasRepeats |= !_keys.TryLoad(range, page);
+        IsOwnState = isOwnState;
         Progress ??= (transfer, 0);
         _staged = Progress.Value;
     }
@@ -108,7 +115,8 @@ internal sealed class IncomingTransfer
 
     private void Discard()
     {
-        _keys = new KeyTable();
+        _keys = new KeyTable(cold);
+        IsOwnState = false;
         _hasRepeats = false;
         Progress = null;
     }

@@ -9,6 +9,9 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>Joins deltas and key states into the staged state, one key at a time: rule 3 (join) and rule 4 (key state).</summary>
 internal sealed class KeyJoin
 {
+    /// <summary>Why a record is refused whose key is cold and cannot be read now.</summary>
+    public static readonly WireError Unreadable = new("a key whose row can be read", 0);
+
     private readonly ReplicaTable _table;
     private readonly PendingChanges _pending;
     private readonly CleanupQueues? _queues;
@@ -16,11 +19,16 @@ internal sealed class KeyJoin
     private readonly DeadDots _dead;
     private readonly List<SlotRange> _newDots = [];
     private Key _key;
+    private ItemTree _before;
     private UInt128 _hashDifference;
 
     /// <summary>Drafts have no <paramref name="queues"/>, because their changes are joined again when they are chosen.</summary>
     public KeyJoin(ReplicaTable table, PendingChanges pending, CleanupQueues? queues) =>
         (_table, _pending, _queues, _editor, _dead) = (table, pending, queues, new KeyEditor(Edited), new DeadDots(table));
+
+    /// <summary>Joins a delta into what its key has here. Returns null, or <see cref="Unreadable"/>.</summary>
+    public Sliced<WireError?> Join(Delta delta, Slicer slicer) =>
+        _pending.EntryOf(delta.Key) is { IsCold: false } entry ? Join(delta, entry.Value, slicer) : JoinCold(delta, slicer);
 
     /// <summary>Adds each item whose dot is new, removes each superseded item, and adds all dots of the delta to the clock.</summary>
     /// <returns>Always null: a valid delta is never refused.</returns>
@@ -51,7 +59,8 @@ internal sealed class KeyJoin
     public async Sliced<WireError?> Join(JoinedDelta delta, Slicer slicer)
     {
         if (HasSeen(delta)) return null;
-        var tree = _pending.TreeOf(delta.Key);
+        if (await _pending.Load(delta.Key, slicer) is not { } tree) return Unreadable;
+
         Start(delta.Key, tree, slicer);
         AddLive(delta);
         var places = delta.Places;
@@ -67,24 +76,65 @@ internal sealed class KeyJoin
     {
         var input = new WireCursor(record.Bytes);
         if (await KeyStates.Read(input, _table, slicer) is not { } states) return input.Error;
+        if (await WhyRefused(states, slicer) is { } refusal) return refusal;
+
+        // The record is written as a whole, so all its keys must be at hand before the first one changes.
+        List<ItemTree> trees = new(states.Entries.Length);
+        foreach (var entry in states.Entries)
+        {
+            if (await _pending.Load(entry.Key, slicer) is not { } tree) return Unreadable;
+            trees.Add(tree);
+        }
+
+        var changed = false;
+        foreach (var (entry, loaded) in states.Entries.Zip(trees))
+        {
+            var present = _pending.EntryOf(entry.Key);
+            Start(entry.Key, present.IsCold ? loaded : present.Value, slicer);
+            await KeyStates.Join(_editor, _pending.Clock, entry.Items, states.Clock, _table, entry.Kept);
+            TakeNew(entry.Dots);
+            End(delta: null);
+            changed |= _editor.HasEdits || _newDots.Count > 0;
+        }
+
+        if (changed) _pending.Gathering.Add(record);
+        return null;
+    }
+
+    /// <summary>Gives a key the state of a peer, without a look at its row. Returns null, or why the record is refused.</summary>
+    /// <remarks>If the peer has all changes that the row had, a join would have the same result: rule 2 (clock = effect).</remarks>
+    public async Sliced<WireError?> ReplaceRow(Record record, Slicer slicer)
+    {
+        var input = new WireCursor(record.Bytes);
+        if (await KeyStates.Read(input, _table, slicer) is not { } states) return input.Error;
+        if (states.Entries is not [{ Kept: null } entry]) return new WireError("the whole state of one key", 0);
+        if (await WhyRefused(states, slicer) is { } refusal) return refusal;
+
+        var before = _pending.EntryOf(entry.Key).InMemory;
+        var removed = await StateHash.Of(entry.Key, before, _table, slicer);
+        Start(entry.Key, ItemTree.Empty, slicer);
+        await KeyStates.Join(_editor, new DotSet.Builder(), entry.Items, states.Clock, _table);
+        TakeNew(entry.Dots);
+        _pending.Gathering.Change(entry.Key, before, ItemTree.Empty, unchecked(UInt128.Zero - removed));
+        End(delta: null);
+        _pending.Gathering.Add(record);
+        return null;
+    }
+
+    private async Sliced<WireError?> JoinCold(Delta delta, Slicer slicer)
+    {
+        if (_pending.HasSeenAll(new SlotRange(delta.WriterSlot, delta.First, delta.Last))) return null;
+        return await _pending.Load(delta.Key, slicer) is { } tree ? await Join(delta, tree, slicer) : Unreadable;
+    }
+
+    private async Sliced<WireError?> WhyRefused(KeyStates states, Slicer slicer)
+    {
         if (!_pending.Clock.Dominates(states.Basis)) return new WireError("key states for a clock that this replica still has", 0);
         foreach (var entry in states.Entries)
         {
             if (!await ListsNewDots(entry, slicer)) return new WireError("key states that list the dot of every item that is new here", 0);
         }
 
-        var changed = false;
-        foreach (var entry in states.Entries)
-        {
-            var (key, dots, items) = entry;
-            Start(key, _pending.TreeOf(key), slicer);
-            await KeyStates.Join(_editor, _pending.Clock, items, states.Clock, _table, entry.Kept);
-            foreach (var range in dots) TakeNew(new SlotRange(_table.SlotOf(range.Replica), range.First, range.Last));
-            End(delta: null);
-            changed |= _editor.HasEdits || _newDots.Count > 0;
-        }
-
-        if (changed) _pending.Gathering.Add(record);
         return null;
     }
 
@@ -184,6 +234,7 @@ internal sealed class KeyJoin
     private void Start(Key key, ItemTree tree, Slicer slicer, int places = 0)
     {
         (_key, _hashDifference) = (key, 0);
+        _before = tree;
         _editor.Start(tree, slicer, places);
         _newDots.Clear();
     }
@@ -197,8 +248,14 @@ internal sealed class KeyJoin
     /// <summary>Stages the new items and dots of the key. Before this call, other code sees none of the edits.</summary>
     private void End(LoggedDelta? delta)
     {
-        if (_editor.HasEdits) _pending.Gathering.Change(_key, _editor.Apply(), _hashDifference);
+        if (_editor.HasEdits) _pending.Gathering.Change(_key, _before, _editor.Apply(), _hashDifference);
+        _before = default;
         if (_newDots.Count > 0) _pending.Gathering.LogEntries.Add(new LogEntry(_key, delta, CollectionsMarshal.AsSpan(_newDots)));
+    }
+
+    private void TakeNew(DotSet dots)
+    {
+        foreach (var range in dots) TakeNew(new SlotRange(_table.SlotOf(range.Replica), range.First, range.Last));
     }
 
     /// <summary>Adds those of the dots that are new here to the staged clock, and remembers them.</summary>

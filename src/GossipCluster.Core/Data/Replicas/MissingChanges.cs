@@ -16,7 +16,7 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     /// <summary>Returns what a peer lacks: as deltas if possible, otherwise as key states, otherwise a full transfer is needed.</summary>
     /// <param name="peer">The durable clock of the peer, plus the dots of earlier parts that are still on their way to it.</param>
     /// <param name="bytesMax">The size at which this part ends. The part may become twice as long, and one record longer.</param>
-    /// <param name="slicer">Pauses only while the chosen key states are encoded.</param>
+    /// <param name="slicer">Pauses only while the chosen key states are loaded and encoded.</param>
     /// <remarks>The cost depends on the difference only.</remarks>
     public async Sliced<SyncAnswer> Of(DotSet peer, int bytesMax, Slicer slicer)
     {
@@ -28,7 +28,8 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
         _runs.Start(bytesMax);
         AddCompactions(part);
         if (Build(part, bytesMax) is not { } isComplete) return SyncAnswer.Full;
-        if (part.States is not null) part.Records.Add(await part.States.Build(slicer));
+        if (part.Cold.Count > 0) isComplete &= await AddColdStates(part, slicer);
+        if (part.States is { Count: > 0 }) part.Records.Add(await part.States.Build(slicer));
 
         // A full transfer sends a key in pieces.
         var differenceBytesMax = Math.Min(durable.Options.Limits.WholeKeyBytesMax, LargeBytes.AtOnceMax);
@@ -43,12 +44,13 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
 
     /// <summary>Returns the state of one key for a peer that lacked something when the key was read: rule 4 (key state).</summary>
     /// <returns>Null if the peer lacks no dot of the key, or if the key of some missing dot is not known. A sync then repairs it.</returns>
-    public Record? StateOf(Key key, DotSet peer)
+    public Record? StateOf(Key key, DotSet peer, bool isAlwaysNeeded = false)
     {
         peer = durable.Table.Resolve(peer);
         var missing = durable.Clock.ToSet().Except(peer);
         if (Log.DotsOf(default).Overlaps(missing) || Log.Unlogged.ToSet().Overlaps(missing)) return null;
-        if (missing.IsEmpty || Log.DotsOf(key).Intersect(missing) is not { IsEmpty: false } dots) return null;
+        var dots = missing.IsEmpty ? missing : Log.DotsOf(key).Intersect(missing);
+        if (dots.IsEmpty && !isAlwaysNeeded) return null;
         var states = new KeyStates.Builder(durable.Table, durable.Clock.ToSet(), peer);
         states.Add(key, durable.TreeOf(key), dots);
         return states.Build();
@@ -107,10 +109,10 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
     /// <summary>Returns false if the peer can only get the key in a full transfer.</summary>
     private bool TryAddState(Part part, Key key)
     {
-        var tree = durable.TreeOf(key);
-        if (tree.ByteCount >= durable.Options.LargeKeyBytes) AddDifference(part, key, tree);
-        else if (durable.Options.Limits.IsHuge(tree)) return false;
-        else AddState(part, key);
+        var entry = durable.EntryOf(key);
+        if (entry.ByteCount >= durable.Options.LargeKeyBytes && !entry.IsCold) AddDifference(part, key, entry.Value);
+        else if (durable.Options.Limits.IsHuge(entry.InMemory)) return false;
+        else AddState(part, entry);
         return true;
     }
 
@@ -122,13 +124,39 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
         part.Covered.Add(dots);
     }
 
-    private void AddState(Part part, Key key)
+    private void AddState(Part part, KeyEntry entry)
     {
         var states = part.States ??= new KeyStates.Builder(durable.Table, durable.Clock.ToSet(), part.Peer);
-        var (before, dots) = (states.BodyBytes, Log.DotsOf(key, part.Mark).Intersect(part.Missing));
-        states.Add(key, durable.TreeOf(key), dots);
-        _runs.Replace(key, states.BodyBytes - before);
+        var (before, dots) = (states.BodyBytes, Log.DotsOf(entry.Key, part.Mark).Intersect(part.Missing));
+        if (entry.IsCold)
+        {
+            part.Cold.Add((entry, dots));
+            _runs.Replace(entry.Key, entry.ByteCount);
+            return;
+        }
+
+        states.Add(entry.Key, entry.Value, dots);
+        _runs.Replace(entry.Key, states.BodyBytes - before);
         part.Covered.Add(dots);
+    }
+
+    /// <summary>A row never changes, so it still fits the clock of the part. Returns false if some rows cannot be read.</summary>
+    private async Sliced<bool> AddColdStates(Part part, Slicer slicer)
+    {
+        var hasAll = true;
+        var rows = new RowsAhead(durable.Cold);
+        rows.Plan(part.Cold.Select(cold => cold.Entry));
+        foreach (var (entry, dots) in part.Cold)
+        {
+            var items = await rows.ItemsOf(entry, slicer);
+            hasAll &= items is not null;
+            if (items is null) continue;
+
+            part.States!.Add(entry.Key, items.Value, dots);
+            part.Covered.Add(dots);
+        }
+
+        return hasAll;
     }
 
     /// <summary>Returns false if the runs are longer than estimated, so that some must wait for the next part.</summary>
@@ -156,6 +184,9 @@ internal sealed class MissingChanges(DurableState durable, DeltaJoiner joiner)
         public DotSet.Builder Covered { get; } = new();
 
         public KeyStates.Builder? States { get; set; }
+
+        /// <summary>The keys whose states are added when their rows are loaded.</summary>
+        public List<(KeyEntry Entry, DotSet Dots)> Cold { get; } = [];
 
         public List<KeyDifference> Differences { get; } = [];
     }

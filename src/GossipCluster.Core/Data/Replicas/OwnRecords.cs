@@ -170,7 +170,7 @@ internal sealed class OwnRecords(
         {
             var dots = durable.Table.Resolve(dropped);
             views.Keep(key);
-            var tree = durable.TreeOf(key);
+            var tree = durable.InMemory(key);
             durable.Put(key, ItemTree.Empty);
             durable.HashTree.Add(key.Hash, unchecked(UInt128.Zero - StateHash.Of(key, tree, durable.Table)));
             durable.Clock.Remove(dots);

@@ -23,13 +23,16 @@ public sealed class PendingChanges(DurableState durable, ReplicaId self)
     public DotSet.Builder Clock { get; } = new();
 
     /// <summary>Pauses large changes. During a pause the replica can be read, committed and aborted, but not staged or sealed.</summary>
-    internal Slicer Slicer { get; } = new(durable.Options.SliceBytes);
+    internal Slicer Slicer { get; } = new(durable.Options.SliceBytes) { CanWait = true };
 
     /// <summary>True from the start of staging a record that may change every key until it is committed, refused or aborted.</summary>
     internal bool IsRewriting { get; set; }
 
     /// <summary>True while the replica is rebuilt from its disk. Whatever is staged then is committed, or the replica is dropped.</summary>
     internal bool IsReplaying { get; set; }
+
+    /// <summary>The size of all cold keys that <see cref="Load"/> was asked for.</summary>
+    internal long LoadedBytes { get; private set; }
 
     /// <summary>The number of the newest batch that is not empty and not durable yet; null if everything is durable.</summary>
     internal long? LastNumber => !Gathering.IsEmpty ? Gathering.Number : _inFlight.Count > 0 ? Gathering.Number - 1 : null;
@@ -59,15 +62,26 @@ public sealed class PendingChanges(DurableState durable, ReplicaId self)
     }
 
     /// <summary>The items of a key, including everything that is staged.</summary>
-    public ItemTree TreeOf(Key key)
+    public ItemTree TreeOf(Key key) => EntryOf(key).Value;
+
+    /// <summary>A key, including everything that is staged. This never reads the disk.</summary>
+    public KeyEntry EntryOf(Key key)
     {
-        if (Gathering.Changes.TryGetValue(key, out var change)) return change.Tree;
+        if (Gathering.Changes.TryGetValue(key, out var change)) return new KeyEntry(key, change.Tree);
         for (var i = _inFlight.Count - 1; i >= 0; i--)
         {
-            if (_inFlight[i].Changes.TryGetValue(key, out change)) return change.Tree;
+            if (_inFlight[i].Changes.TryGetValue(key, out change)) return new KeyEntry(key, change.Tree);
         }
 
-        return durable.TreeOf(key);
+        return durable.EntryOf(key);
+    }
+
+    /// <summary>Like <see cref="TreeOf"/>, but pauses for a cold key. Null if the disk has failed.</summary>
+    internal Sliced<ItemTree?> Load(Key key, Slicer slicer)
+    {
+        var entry = EntryOf(key);
+        LoadedBytes += entry.Stub?.ItemBytes ?? 0;
+        return durable.Cold.Load(entry, slicer);
     }
 
     /// <summary>The ballot of a bucket type, including everything that is staged; null if there is none.</summary>

@@ -42,7 +42,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
 
     private ReplicaTable Table => durable.Table;
 
-    /// <summary>Lists the durable items in pages. The replica may change between two pages.</summary>
+    /// <summary>Lists the durable items that take memory, in pages. The replica may change between two pages.</summary>
     public IEnumerable<List<NamedItems>> Pages()
     {
         var page = new List<NamedItems>();
@@ -52,8 +52,10 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
             Key[] keys = [.. durable.Keys.Walk(position, out _, out position).Select(entry => entry.Key)];
             foreach (var key in keys)
             {
-                foreach (var slice in durable.TreeOf(key).Slices(SliceBytes))
+                foreach (var slice in durable.InMemory(key).Slices(SliceBytes))
                 {
+                    if (slice.IsEmpty) continue;
+
                     var named = NamesOf(key, slice);
                     page.Add(named);
                     bytes += key.Flat.Length + named.Items.Sum(item => item.Path.Length + DotBytes);
@@ -79,7 +81,14 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
         var place = 0;
         foreach (var (key, items) in page)
         {
-            var tree = durable.TreeOf(key);
+            var entry = durable.EntryOf(key);
+            if (!durable.Cold.IsReady(entry))
+            {
+                place += items.Count();
+                continue;
+            }
+
+            var tree = entry.Value;
             var news = NewsOf(key, tree, seen);
             foreach (var (path, dot) in items)
             {

@@ -41,7 +41,12 @@ public sealed class Replica
     /// <param name="options">Its limits.</param>
     /// <param name="now">See <see cref="Now"/>. Without it, nothing expires.</param>
     public Replica(ReplicaId self, ReplicaOptions? options = null, Func<long>? now = null)
-        : this(new PendingChanges(new DurableState(options ?? ReplicaOptions.Default), self), new(), new(), now ?? (static () => 0))
+        : this(new PendingChanges(new DurableState(options ?? ReplicaOptions.Default), self), now ?? (static () => 0))
+    {
+    }
+
+    private Replica(PendingChanges pending, Func<long> now)
+        : this(pending, new CleanupQueues(), new IncomingTransfer(pending.Durable.Cold), now)
     {
     }
 
@@ -56,6 +61,8 @@ public sealed class Replica
         Compactions = new Compactions(Durable, pending, Ballots, Feed);
         Repairs = new AuditRepairs(Durable, pending, queues);
         Snapshots = new ReplicaSnapshots(Durable, pending.Own, incoming, Compactions, now);
+        Cooling = new Cooling(pending, queues, incoming, Views);
+        LostRows = new LostRows(Durable, pending);
         OwnRecords = new OwnRecords(Durable, pending, queues, incoming, Settled, Views, Feed);
         _rewrites = new Rewrites(Durable, pending, queues, incoming, Compactions, Views, Feed);
         _join = new KeyJoin(Table, pending, queues);
@@ -75,8 +82,11 @@ public sealed class Replica
     /// <summary>All dots that are durable here, live or superseded.</summary>
     public DotSet Clock => Durable.Clock.ToSet();
 
-    /// <summary>The hash tree of the durable items.</summary>
+    /// <summary>The hash tree of the durable items in memory.</summary>
     public MerkleTree HashTree => Durable.HashTree;
+
+    /// <summary>A hash that replicas with equal clocks share; 0 if keys are cold, because each replica cools other ones.</summary>
+    internal UInt128 ComparableRoot => Durable.Keys.ColdCount == 0 ? HashTree.Root : 0;
 
     /// <summary>The number of keys, including deleted ones with notes about writes that may be repeated.</summary>
     public int KeyCount => Durable.Keys.Count;
@@ -130,6 +140,10 @@ public sealed class Replica
     internal AuditRepairs Repairs { get; }
 
     internal ReplicaSnapshots Snapshots { get; }
+
+    internal Cooling Cooling { get; }
+
+    internal LostRows LostRows { get; }
 
     internal OwnRecords OwnRecords { get; }
 
@@ -185,10 +199,11 @@ public sealed class Replica
         return record.Kind switch
         {
             RecordKind.Delta => Delta.TryRead(record.Bytes, Table, Durable.Keys, out var delta, out var error)
-                ? _join.Join(delta, Pending.TreeOf(delta.Key), slicer) : (WireError?)error,
+                ? _join.Join(delta, slicer) : (WireError?)error,
             RecordKind.JoinedDelta => JoinedDelta.TryRead(record.Bytes, Table, Durable.Keys, out var joined, out var error)
                 ? _join.Join(joined, slicer) : (WireError?)error,
             RecordKind.KeyStates => _join.JoinStates(record, slicer),
+            RecordKind.RowRepair => _join.ReplaceRow(record, slicer),
             RecordKind.TransferChunk => _incoming.Stage(record, Table, Pending, slicer),
             RecordKind.TransferEnd or RecordKind.IdCompaction => _rewrites.Stage(record, slicer),
             RecordKind.AuditRepair => Repairs.Replay(record, slicer),
@@ -215,9 +230,10 @@ public sealed class Replica
     {
         if (batch.IsEmpty) return;
         Pending.Remove(batch);
-        foreach (var (key, (tree, hashDifference)) in batch.Changes)
+        foreach (var (key, (before, tree, hashDifference)) in batch.Changes)
         {
             Views.Keep(key);
+            Durable.Thaw(key, before);
             var deleted = tree.IsEmpty ? Durable.TreeOf(key) : default;
             Durable.Put(key, tree);
             Durable.HashTree.Add(key.Hash, hashDifference);
@@ -266,26 +282,7 @@ public sealed class Replica
     public Record StateOf(Key key) => SnapshotOf(key).State;
 
     /// <summary>True if a key is so large that it is read in slices.</summary>
-    internal bool IsLarge(Key key) => Durable.TreeOf(Durable.HomeOf(key)).ByteCount >= Options.LargeKeyBytes;
-
-    /// <summary>Reports each key with a prefix that exists throughout the walk, perhaps twice.</summary>
-    /// <remarks>Calls <paramref name="goesOn"/> before each table of keys, and stops if it returns false.</remarks>
-    internal async Sliced FindKeys(byte[] prefix, Action<Key> found, Func<bool> goesOn, Slicer slicer)
-    {
-        for (var position = 0UL; position < KeyTable.WalkEnd && goesOn();)
-        {
-            var (keys, now) = (Durable.Keys.Walk(position, out _, out position), Now());
-            foreach (var (key, tree) in keys)
-            {
-                if (!key.Flat.StartsWith(prefix) || key.IsHidden) continue;
-
-                var value = Aliases.NameOf(key, tree) == key ? tree : Durable.TreeOf(Durable.HomeOf(key));
-                if (ValueReader.Exists(value, Table, now)) found(key);
-            }
-
-            await slicer.Visit(keys.Count * Slicer.LookupBytes);
-        }
-    }
+    internal bool IsLarge(Key key) => Durable.EntryOf(Durable.HomeOf(key)).ByteCount >= Options.LargeKeyBytes;
 
     /// <summary>Translates dots to their current names on this replica. Dots from other replicas may have older names.</summary>
     public DotSet Resolve(DotSet dots) => Table.Resolve(dots);
@@ -304,6 +301,9 @@ public sealed class Replica
 
     /// <inheritdoc cref="MissingChanges.StateOf"/>
     public Record? RepairOf(Key key, DotSet peer) => _missing.StateOf(key, peer);
+
+    /// <summary>Like <see cref="RepairOf"/>, also for a peer that lacks no dot of the key.</summary>
+    internal Record? ReplacementOf(Key key, DotSet peer) => _missing.StateOf(key, peer, isAlwaysNeeded: true);
 
     /// <inheritdoc cref="DeltaPast.TryFind"/>
     public bool TryPast(Delta delta, DotSet known, List<Record> past, PastLimit? limit = null) =>

@@ -58,7 +58,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
             if (entry.IdCompaction is null) keys.Add(entry.Key);
         }
 
-        keys.UnionWith([.. keys.Where(key => key.IsAtomic).SelectMany(key => Aliases.CycleOf(key, durable.TreeOf))]);
+        keys.UnionWith([.. keys.Where(key => key.IsAtomic).SelectMany(key => Aliases.CycleOf(key, durable.InMemory))]);
         return keys;
     }
 
@@ -69,7 +69,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
     {
         var step = durable.Keys.Walk(position, out _, out var after);
         next = after >= KeyTable.WalkEnd ? null : after;
-        return step.Select(entry => Aliases.NameOf(entry.Key, entry.Value));
+        return step.Select(entry => Aliases.NameOf(entry.Key, entry.InMemory));
     }
 
     /// <summary>The state of a key for readers of the feed. Without a value, it has items only if the key has expired.</summary>
@@ -103,7 +103,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
 
         void Add(Key key, ReplicaId replica, long first, long last)
         {
-            var name = key.IsAtomic ? Aliases.NameOf(key, durable.TreeOf(key)) : key;
+            var name = key.IsAtomic ? Aliases.NameOf(key, durable.InMemory(key)) : key;
             byName[name] = byName.GetValueOrDefault(name, DotSet.Empty).Union(DotSet.Of(replica, first, last));
         }
     }
@@ -112,7 +112,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
 
     public void NoteExpired(Key key)
     {
-        if (_changed is not null && _expired.Add(key)) Report(key, durable.TreeOf(key));
+        if (_changed is not null && _expired.Add(key)) Report(key, durable.InMemory(key));
     }
 
     /// <summary>Reports a change, unless it only deletes a key that was reported as expired.</summary>
@@ -125,12 +125,15 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
         else ExpiredKeyChanged?.Invoke(Aliases.NameOf(key, tree));
     }
 
+    /// <summary>Like <see cref="NoteChange"/>. The items of a cold key matter only if it was reported as expired.</summary>
+    public void NoteRewritten(Key key) => NoteChange(key, _expired.Contains(key) ? durable.TreeOf(key) : durable.InMemory(key));
+
     public void NoteDots(LogEntry entry, Batch batch)
     {
         if (_changed is null) return;
 
         // An element that was added and removed elsewhere changes nothing here. But a reader may have received it from another replica.
-        if (!batch.Changes.ContainsKey(entry.Key)) Report(entry.Key, durable.TreeOf(entry.Key));
+        if (!batch.Changes.ContainsKey(entry.Key)) Report(entry.Key, durable.InMemory(entry.Key));
         foreach (var range in entry.Ranges) Journal!.Add(entry.Key, durable.Table[range.Slot], range.First, range.Last);
     }
 
@@ -145,7 +148,7 @@ internal sealed class ReplicaFeed(DurableState durable, Func<long> now)
 
         if (_aliases.Remove(key, out var before)) _changed(before);
         if (name != key) _aliases.Add(key, name);
-        foreach (var other in Aliases.CycleOf(key, durable.TreeOf)) _changed(other);
+        foreach (var other in Aliases.CycleOf(key, durable.InMemory)) _changed(other);
     }
 
     /// <summary>The node may both encode and read the state.</summary>

@@ -32,6 +32,11 @@ public sealed record ReplicaOptions
 
     internal ShareRules ShareRules { get; init; } = ShareRules.Default;
 
+    /// <summary>The file with the items of cold keys; null if the node keeps all values in memory.</summary>
+    public IRowFile? RowFile { get; init; }
+
+    internal ColdRules ColdRules { get; init; } = ColdRules.Default;
+
     /// <summary>The settings and services of features, such as an engine for scripts. Each feature finds its own.</summary>
     public FeatureList<object> Features { get; init; } = new();
 }

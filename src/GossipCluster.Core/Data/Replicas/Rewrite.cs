@@ -13,7 +13,7 @@ namespace GossipCluster.Core.Data.Replicas;
 /// A rewrite needs a second table of keys, and restarts audits. An empty replica adopts the table of a snapshot or transfer as it is,
 /// because a join would unpack and pack every key a second time.
 /// </remarks>
-public sealed class Rewrite
+public sealed partial class Rewrite
 {
     // Limits the list of edits, also for a slicer that never pauses.
     private const int TakenBytesMax = 64 << 10;
@@ -26,11 +26,15 @@ public sealed class Rewrite
     private Key _key;
     private readonly NewNames _names;
     private readonly CleanupQueues _queues;
+    private readonly ColdRows _cold;
 
     /// <param name="names">What the id compactions of the record change.</param>
     /// <param name="queues">Receives the edits of each key.</param>
-    internal Rewrite(NewNames names, CleanupQueues queues)
+    /// <param name="cold">Reads the cold keys of both sides.</param>
+    internal Rewrite(NewNames names, CleanupQueues queues, ColdRows cold)
     {
+        _cold = cold;
+        Keys = new KeyTable(cold);
         _names = names;
         _queues = queues;
         _renamings = [.. names.Steps.Where(step => step.MayChangeItems)];
@@ -46,7 +50,7 @@ public sealed class Rewrite
     internal bool DrainsTransfer { get; init; }
 
     /// <summary>All keys after the rewrite. Use this table only if it <see cref="HasChanges"/>.</summary>
-    internal KeyTable Keys { get; private set; } = new();
+    internal KeyTable Keys { get; private set; }
 
     /// <summary>True if any key has other items afterwards.</summary>
     public bool HasChanges => IsAdopted || _changed.Length > 0;
@@ -57,7 +61,10 @@ public sealed class Rewrite
     /// <summary>False if items have only got new names, and none was added or dropped.</summary>
     public bool MayChangeValues => HasChanges && (Transfer is not null || Names.Steps.Any(step => !step.SeenNew.IsEmpty));
 
-    /// <summary>The keys whose items have changed.</summary>
+    /// <summary>False if no key with a note, a cover or an expiry has got other items or names.</summary>
+    public bool HasChangedNotes { get; private set; }
+
+    /// <summary>The keys whose items have changed. Cold keys that have only got new names are left out.</summary>
     internal IEnumerable<Key> Changed => IsAdopted ? Keys.Select(entry => entry.Key) : KeysIn(_changed.ToArray());
 
     /// <summary>What must be added to the leaves of the replica's hash tree.</summary>
@@ -75,19 +82,29 @@ public sealed class Rewrite
         if (current.Count == 0 && Transfer is { Keys: { Count: > 0 } all } && await TryAdopt(all, slicer)) return;
 
         var editor = new KeyEditor(Edited);
-        foreach (var (key, tree) in current.Freeze().SelectMany(part => part))
+        foreach (var part in current.Freeze())
         {
-            Keys.Expiring.Add(key, current.EndOf(key));
-            await Add(key, editor.Start(tree, slicer), Transfer?.Keys[key] ?? default);
+            foreach (var own in part.Entries(_cold))
+            {
+                var sent = Transfer?.Keys.EntryOf(own.Key) ?? default;
+                Keys.Expiring.Add(own.Key, current.EndOf(own.Key));
+                if (own.IsCold || sent.IsCold) await Postpone(own, sent, editor, slicer);
+                else await Add(own.Key, editor.Start(own.Value, slicer), sent.Value);
+            }
+
+            await JoinPostponed(editor, slicer);
         }
 
-        foreach (var (key, sent) in (DrainsTransfer ? Transfer?.Keys.Drain() : Transfer?.Keys) ?? [])
+        foreach (var sent in (DrainsTransfer ? Transfer?.Keys.Drain() : Transfer?.Keys) ?? [])
         {
-            if (!current[key].IsEmpty) await slicer.Visit(Slicer.LookupBytes);
-            else if (sent.ByteCount > ItemTree.LeafBytesMax && await IsNew(sent, slicer)) await TakeOver(key, sent, slicer);
-            else await Add(key, editor.Start(ItemTree.Empty, slicer), sent);
+            var key = sent.Key;
+            if (!current.EntryOf(key).IsEmpty) await slicer.Visit(Slicer.LookupBytes);
+            else if (sent.IsCold) await Postpone(new KeyEntry(key, ItemTree.Empty), sent, editor, slicer);
+            else if (sent.ByteCount > ItemTree.LeafBytesMax && await IsNew(sent.Value, slicer)) await TakeOver(key, sent.Value, slicer);
+            else await Add(key, editor.Start(ItemTree.Empty, slicer), sent.Value);
         }
 
+        await JoinPostponed(editor, slicer);
         Keys.EndLoad();
     }
 
@@ -100,8 +117,15 @@ public sealed class Rewrite
     private async Sliced<bool> TryAdopt(KeyTable sent, Slicer slicer)
     {
         var hashes = new MerkleTree();
-        foreach (var (key, tree) in sent)
+        foreach (var entry in sent)
         {
+            if (entry.IsCold)
+            {
+                if (!await TryAdoptStub(entry, slicer)) return false;
+                continue;
+            }
+
+            var (key, tree) = entry;
             foreach (var slice in tree.Slices(slicer.SliceBytes))
             {
                 if (!AreNew(slice)) return false;
@@ -120,16 +144,24 @@ public sealed class Rewrite
         return true;
     }
 
-    private async Sliced Add(Key key, KeyEditor editor, ItemTree sent)
+    private async Sliced Add(Key key, KeyEditor editor, ItemTree sent) => Keys.Load(key, await Join(key, editor, sent, _seen));
+
+    /// <summary>Returns the items that a key has afterwards.</summary>
+    private async Sliced<ItemTree> Join(Key key, KeyEditor editor, ItemTree sent, DotSet.Builder seen)
     {
         _key = key;
         var before = editor.Apply();
         foreach (var renaming in before.IsEmpty ? [] : _renamings) await renaming.Rename(editor, _names.Table);
-        if (Transfer is var (_, clock) && !await KeyStates.Join(editor, _seen, sent, clock, _names.Table)) HasUnknownDots = true;
+        if (Transfer is var (_, clock) && !await KeyStates.Join(editor, seen, sent, clock, _names.Table)) HasUnknownDots = true;
         var tree = editor.Apply();
-        if (!tree.IsSameAs(before)) _changed.WritePrefixed(key.Flat);
-        Keys.Load(key, tree);
+        if (!tree.IsSameAs(before))
+        {
+            _changed.WritePrefixed(key.Flat);
+            HasChangedNotes |= !tree.IsEmpty && tree.LastNodeBelow(tree.RootByte) >= ItemPath.Removed;
+        }
+
         await editor.Visit(2 * Slicer.LookupBytes);
+        return tree;
     }
 
     private async Sliced<bool> IsNew(ItemTree sent, Slicer slicer)

@@ -18,7 +18,8 @@ internal sealed class Rewrites(
         if (Read(record.Kind, ref reader) is not { } rewrite) return reader.Error;
         pending.IsRewriting = true;
         await rewrite.Build(durable.Keys, slicer);
-        pending.IsRewriting = !rewrite.HasUnknownDots;
+        pending.IsRewriting = !rewrite.HasUnknownDots && !rewrite.HasUnreadableRows;
+        if (rewrite.HasUnreadableRows) return KeyJoin.Unreadable;
         if (rewrite.HasUnknownDots) return new WireError("a clock that has every dot of the transfer", record.Bytes.Length);
         pending.Gathering.AddAlone(record, () => Apply(record, rewrite));
         return null;
@@ -37,9 +38,10 @@ internal sealed class Rewrites(
         if (reader.Failed) return null;
         var names = new NewNames(durable.Table, durable.Clock.ToSet());
         idCompactions.ForEach(names.Learn);
-        return new Rewrite(names, queues)
+        return new Rewrite(names, queues, durable.Cold)
         {
             Transfer = isTransfer ? (keys!, names.Table.Resolve(sent)) : null,
+            IsOfOwnSnapshot = incoming.IsOwnState,
             DrainsTransfer = pending.IsReplaying,
         };
     }
@@ -55,7 +57,11 @@ internal sealed class Rewrites(
 
             // Audits start again. Their views would need the old items of every changed key.
             views.BreakAll();
-            foreach (var key in feed.IsWatched ? rewrite.Changed : []) feed.NoteChange(key, durable.TreeOf(key));
+            foreach (var key in feed.IsWatched ? rewrite.Changed : []) feed.NoteRewritten(key);
+        }
+        else if (rewrite.HasNewNames && durable.Keys.ColdCount > 0)
+        {
+            views.BreakAll();
         }
 
         foreach (var derived in durable.Derived.All) derived.NoteRewrite(rewrite);

@@ -132,10 +132,11 @@ public sealed class BucketDraft(Drafts drafts, Key bucket, WriteContext context,
     /// <summary>Returns the key that has the value of a name. Its first use deletes it if it has expired.</summary>
     internal async Sliced<Key> Use(Key name)
     {
-        var tree = drafts.TreeOf(name);
-        var home = Aliases.NameOf(name, tree) == name ? name : drafts.HomeOf(name);
-        if (tree.IsEmpty || !_used.Add(home)) return home;
+        var entry = drafts.EntryOf(name);
+        var home = Aliases.NameOf(name, entry.InMemory) == name ? name : drafts.HomeOf(name);
+        if (entry.IsEmpty || !_used.Add(home)) return home;
 
+        await drafts.Load(home, slicer);
         var before = drafts.Deltas.Count;
         OnFirstUse?.Invoke(home);
         await drafts.DeleteIfExpired(home, Now, slicer);

@@ -131,6 +131,8 @@ internal sealed class SharedReads(ShardContext shard, HostedReplicas replicas, K
     /// <summary>Only the proposer's time says what has expired. The value of a key with an alias is in another key.</summary>
     private static WriteReply.Written? ReplyFrom(Replica replica, WriteCommand command, WriteReply.Written decided)
     {
+        if (!replica.Durable.IsReady(command.Key)) return null;
+
         var tree = replica.Durable.TreeOf(command.Key);
         var hasTimeOrAlias = !tree.IsEmpty && (ItemPath.IsTimed(tree.RootByte) || tree.LastNodeBelow(tree.RootByte) >= ItemPath.Life);
         if (hasTimeOrAlias || tree.ByteCount > KeyBytesMax) return null;

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Paxos;
+using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Slicing;
@@ -55,7 +56,7 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
             var command = commands[count];
             hosted.Protocol.Commit.WorksFor = command.Request;
             var start = _drafts.Savepoint;
-            command.Result = parts.IsAwaited(command) ? await Run(command, slicer) : default;
+            command.Result = parts.IsAwaited(command) ? await TryRun(command, slicer) : default;
             if (limit?.TryAdmit(command.Write.Operation, start) == false)
             {
                 await _drafts.RollBack(start, slicer);
@@ -86,6 +87,21 @@ internal sealed class Drafter(ConsensusParts parts, HostedReplica hosted, Replic
 
             var runsAgain = command.Write.Operation is ReturningOperation { Patience.RunsAgain: true };
             command.Result = runsAgain ? command.Result with { IsOutdated = true } : command.Result with { Awaited = null };
+        }
+    }
+
+    /// <summary>If the disk does not deliver a cold key, the command has no effect here. The next primary can propose it.</summary>
+    private async Sliced<DraftResult> TryRun(ClientCommand command, Slicer slicer)
+    {
+        var start = _drafts.Savepoint;
+        try
+        {
+            return await Run(command, slicer);
+        }
+        catch (RowUnavailableException)
+        {
+            await _drafts.RollBack(start, slicer);
+            return new DraftResult { Refusal = RefusalReason.NotSynced };
         }
     }
 

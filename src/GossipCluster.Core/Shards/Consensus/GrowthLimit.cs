@@ -49,5 +49,5 @@ internal sealed class GrowthLimit(Drafts drafts, Replica replica, bool hasReserv
         return true;
     }
 
-    private int SizeBefore(Key key) => _sizes.TryGetValue(key, out var bytes) ? bytes : replica.Durable.TreeOf(key).ByteCount;
+    private int SizeBefore(Key key) => _sizes.TryGetValue(key, out var bytes) ? bytes : replica.Durable.EntryOf(key).ByteCount;
 }

@@ -18,6 +18,8 @@ namespace GossipCluster.Core.Shards.Feeds;
 /// </remarks>
 internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope scope, ulong call, bool isLive, Action<Func<Slicer, Sliced>> startWork)
 {
+    private const int KeysAheadMax = 256;
+
     private readonly Queue<Key> _round = new();
     private HashSet<Key> _pending = [];
     private bool _hasOverflown;
@@ -196,15 +198,29 @@ internal sealed class FeedStream(Replica replica, FeedLimits limits, FeedScope s
         }
 
         var builder = new KeyStates.Builder(replica.Table, replica.Clock, DotSet.Empty);
+        var isReady = true;
         while (builder.BodyBytes < limits.PartBytesMax && _round.TryPeek(out var key) && !replica.IsLarge(key))
         {
+            isReady = IsNextReady();
+            if (!isReady) break;
+
             builder.Add(_round.Dequeue(), replica.Feed.ReportedTreeOf(key, Slicer.Unlimited).GetResult(), DotSet.Empty);
         }
 
+        // Without heartbeats, the reader moves to another replica if this disk keeps failing.
+        if (!isReady && builder.Count == 0) return null;
         if (builder.Count > 0 || !_round.TryDequeue(out var large)) return Send(NewPart(builder.Count > 0 ? builder.Build() : null), now);
         var part = _large = NewPart(states: null);
         startWork(async slicer => _large = part with { States = await replica.Feed.ValueStateOf(large, _encoding = slicer) });
         return TakeLarge(now);
+    }
+
+    /// <summary>If the next key is cold, begins to load it and those after it.</summary>
+    private bool IsNextReady()
+    {
+        var durable = replica.Durable;
+        return durable.Keys.ColdCount == 0
+            || durable.Cold.TryWarm(_round.Take(KeysAheadMax).Select(name => durable.EntryOf(durable.HomeOf(name))));
     }
 
     private CoordinationMessage.FeedPart PartOfNames(TimeSpan now)

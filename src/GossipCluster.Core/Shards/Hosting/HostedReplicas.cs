@@ -22,9 +22,11 @@ public sealed class HostedReplicas : ShardPart
     private readonly HintRoom _hintRoom;
     private readonly IRepairRate _rate;
     private readonly Inquiries _inquiries;
+    private readonly RowLoads _rows;
 
-    internal HostedReplicas(ShardContext shard, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries)
+    internal HostedReplicas(ShardContext shard, HintRoom hintRoom, IRepairRate rate, Inquiries inquiries, RowLoads rows)
     {
+        _rows = rows;
         _shard = shard;
         _hintRoom = hintRoom;
         _rate = rate;
@@ -37,12 +39,12 @@ public sealed class HostedReplicas : ShardPart
     /// <summary>The approximate memory that items and logs take, in bytes. O(replicas).</summary>
     internal long HeldBytes => _all.Values.Sum(hosted => hosted.Replica.HeldBytes);
 
-    /// <summary>The sums of <see cref="Replica.KeyBytes"/> and <see cref="Replica.QueuedBytes"/>.</summary>
+    /// <summary>The sums of <see cref="Replica.KeyBytes"/> and <see cref="Replica.QueuedBytes"/>. The cache of rows counts as a queue.</summary>
     internal (long Keys, long Queued) Memory
     {
         get
         {
-            var sums = (Keys: 0L, Queued: 0L);
+            var sums = (Keys: 0L, Queued: _rows.Cache.Bytes);
             foreach (var hosted in _all.Values)
             {
                 sums.Keys += hosted.Replica.KeyBytes;
@@ -174,6 +176,7 @@ public sealed class HostedReplicas : ShardPart
     private HostedReplica Create(ReplicaAddress address, Replica replica)
     {
         replica.Log.Prioritize(_shard.View.Priorities);
+        _rows.Attach(replica.Durable.Cold);
         var timed = replica.WithTime(() => _shard.WallClock.ToUnixTimeMilliseconds());
         return new HostedReplica(_shard, address, timed, _hintRoom, _rate, _inquiries);
     }

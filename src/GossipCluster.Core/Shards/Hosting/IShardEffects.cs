@@ -18,6 +18,15 @@ internal interface IShardEffects
     /// <summary>Writes a batch to disk. Answered by <see cref="ShardPart.Durable"/> or <see cref="ShardPart.Lost"/>.</summary>
     void Persist(ReplicaAddress replica, Batch batch);
 
+    /// <summary>Reads rows. Each load is answered by <see cref="RowLoads.End"/>, unless the disk hangs.</summary>
+    void Load(RowLoad load);
+
+    /// <summary>Asks for a snapshot of a replica soon. No answer: the shard asks again if it still needs one.</summary>
+    void AskForSnapshot(ReplicaAddress replica);
+
+    /// <summary>Deletes the rows of a replica up to a complete snapshot, except the needed ones. No answer.</summary>
+    void SweepRows(ReplicaAddress replica, long set, IReadOnlyList<long> needed);
+
     /// <summary>Writes a small value under a name to disk. An empty value deletes the name.</summary>
     void PutFact(string name, ReadOnlyMemory<byte> value);
 

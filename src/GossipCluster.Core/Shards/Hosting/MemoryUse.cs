@@ -11,6 +11,9 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     /// <summary>Lowers the thresholds above <see cref="IsShort"/>. In a small heap, their shares leave the collector no room.</summary>
     public long MarginBytes { get; init; }
 
+    /// <summary>True if the disk has no room for more values. The node then acts as if its memory were full.</summary>
+    public bool IsDiskFull { get; init; }
+
     /// <summary>The bytes above 60 %. Queues are shortened to free them, and keys are evicted.</summary>
     public long ExcessBytes => UsedBytes - (long)(0.6 * LimitBytes);
 
@@ -21,10 +24,10 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     public long WritableBytes => LimitBytes - (LimitBytes / 4);
 
     /// <summary>True from 75 % on. The node refuses the writes of its clients, and a shard receives one transfer at a time.</summary>
-    public bool IsShort => UsedBytes > WritableBytes;
+    public bool IsShort => IsDiskFull || UsedBytes > WritableBytes;
 
     /// <summary>True from 85 % on. The node takes only removes from other nodes, unless they need it for a majority.</summary>
-    public bool IsFull => UsedBytes + MarginBytes > 0.85 * LimitBytes;
+    public bool IsFull => IsDiskFull || UsedBytes + MarginBytes > 0.85 * LimitBytes;
 
     /// <summary>True from 90 % on. The node no longer catches up even if a majority needs it, and decisions may add nothing.</summary>
     public bool IsExhausted => UsedBytes + MarginBytes > 0.9 * LimitBytes;

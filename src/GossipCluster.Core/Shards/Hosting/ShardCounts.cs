@@ -18,6 +18,27 @@ public sealed record ShardCounts
     /// <summary>The approximate memory use of items and logs.</summary>
     public long HeldBytes { get; init; }
 
+    /// <summary>Keys whose values are only on disk.</summary>
+    public long ColdKeys { get; init; }
+
+    /// <summary>The size of those values.</summary>
+    public long ColdBytes { get; init; }
+
+    /// <summary>The memory of the cache of such values.</summary>
+    public long RowCacheBytes { get; init; }
+
+    /// <summary>Values that were read from the disk, since the start.</summary>
+    public long RowReads { get; init; }
+
+    /// <summary>Those of them for which the whole shard has waited.</summary>
+    public long RowReadsBlocking { get; init; }
+
+    /// <summary>Those of them that were late, missing or damaged.</summary>
+    public long RowReadsFailed { get; init; }
+
+    /// <summary>Keys whose values are missing or damaged on this disk, and are not repaired yet.</summary>
+    public long LostRows { get; init; }
+
     /// <summary>Entries in all indexes.</summary>
     public long IndexEntries { get; init; }
 

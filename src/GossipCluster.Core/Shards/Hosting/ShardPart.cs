@@ -56,6 +56,9 @@ public abstract class ShardPart
     {
     }
 
+    /// <summary>True while the part has an earlier state of a replica, whose cold keys need their rows.</summary>
+    internal virtual bool HoldsRows(HostedReplica hosted) => false;
+
     /// <summary>Called every 20 ms while any part is busy.</summary>
     public virtual void Tick()
     {

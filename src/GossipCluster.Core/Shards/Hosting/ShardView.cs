@@ -41,6 +41,9 @@ public abstract record ShardView(NodeName Self, Ring Ring)
     /// <summary>The bucket types whose keys are deleted before they expire if memory is short.</summary>
     public ImmutableArray<string> EvictingTypes { get; init; } = [];
 
+    /// <summary>The bucket types whose values leave the memory when they are not in use.</summary>
+    public ImmutableArray<string> DiskTypes { get; init; } = [];
+
     /// <summary>The region that decides for a bucket type, where an operator chose one. It changes only with the ring's version.</summary>
     public ImmutableDictionary<string, string> Homes { get; init; } = ImmutableDictionary<string, string>.Empty;
 

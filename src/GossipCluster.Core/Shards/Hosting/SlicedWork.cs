@@ -33,6 +33,9 @@ public sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : Sh
     /// <summary>The number of jobs that a client is waiting for.</summary>
     public int RequestCount => _reads.Count + _walks.Count;
 
+    /// <summary>True if <see cref="Step()"/> has something to do. Work that waits for the disk does not count.</summary>
+    internal bool CanStep => CanRunFirst(_rewrites) || CanRunAny(_changes) || CanRunAny(_walks) || CanRunFirst(_reads);
+
     /// <summary>True if new reads of large keys must be refused.</summary>
     internal bool IsFull => _readBytes >= ReadBytesMax;
 
@@ -67,7 +70,8 @@ public sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : Sh
 
         async Sliced Run(Slicer slicer)
         {
-            while (hosted.Protocol.Commit.RunSlice()) await slicer.EndSlice();
+            while (hosted.Protocol.Commit.RunSlice())
+                await (hosted.Replica.Staging.Awaited is { } awaited ? slicer.WaitFor(awaited) : slicer.EndSlice());
         }
     }
 
@@ -80,6 +84,10 @@ public sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : Sh
         Step(_reads);
     }
 
+    private static bool CanRunFirst(Queue<Job> jobs) => jobs.TryPeek(out var first) && first.Slicer.Awaited is null;
+
+    private static bool CanRunAny(Queue<Job> jobs) => jobs.Count > 0 && jobs.Any(job => job.Slicer.Awaited is null);
+
     /// <summary>Runs a slice of the first job. Returns true if that job has more.</summary>
     private bool Step(Queue<Job> jobs)
     {
@@ -91,7 +99,7 @@ public sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : Sh
 
     private void Start(Queue<Job> jobs, Func<Slicer, Sliced> work, long bytes, TimeSpan endsAt)
     {
-        var slicer = new Slicer(shard.Options.Replica.SliceBytes).Reset(shard.Options.Replica.LargeKeyBytes);
+        var slicer = NewSlicer().Reset(shard.Options.Replica.LargeKeyBytes);
         if (!work(slicer).IsCompleted) Add(jobs, new Job(slicer, bytes, endsAt));
     }
 
@@ -104,10 +112,12 @@ public sealed class SlicedWork(ShardContext shard, HostedReplicas replicas) : Sh
     /// <summary>Returns a slicer whose next slice starts the work.</summary>
     private Slicer Waiting(Func<Slicer, Sliced> work)
     {
-        var slicer = new Slicer(shard.Options.Replica.SliceBytes);
+        var slicer = NewSlicer();
         slicer.EndSlice().OnCompleted(() => _ = work(slicer));
         return slicer;
     }
+
+    private Slicer NewSlicer() => new(shard.Options.Replica.SliceBytes) { CanWait = true };
 
     private readonly record struct Job(Slicer Slicer, long Bytes, TimeSpan EndsAt);
 }

@@ -108,7 +108,7 @@ internal sealed class InvariantCheck
             Note(new Violation(KernelRule.CountedIsThere, gone) { Peer = peer });
 
         // The clock as it was sent: until a peer knows a compaction of retired ids, its items have the old names, and so has their hash.
-        if (!reply.Stamp.Clock.Equals(Replica.Clock)) return;
+        if (!reply.Stamp.Clock.Equals(Replica.Clock) || reply.Items == 0 || Replica.ComparableRoot == 0) return;
         PeersCompared++;
         if (reply.Items != Replica.HashTree.Root) Note(new Violation(KernelRule.EqualClocksEqualItems, DotSet.Empty) { Peer = peer });
     }

@@ -24,8 +24,8 @@ internal sealed class EvictableShares(ShardContext shard)
             var keys = hosted.Replica.Durable.Keys;
             var table = keys.Walk(position: 0, out var range, out _);
             keysLeft -= table.Count;
-            var evictable = table.Where(entry => IsEvictable(keys, entry.Key) && !ExpiryRecord.IsLock(entry.Value))
-                .Sum(entry => KeyTable.BytesOf(entry.Key, entry.Value));
+            var evictable = table.Where(entry => IsEvictable(keys, entry.Key) && !ExpiryRecord.IsLock(entry.InMemory))
+                .Sum(entry => KeyTable.BytesOf(entry.Key, entry.InMemory));
             var share = (double)(evictable << range.Depth) / Math.Max(1, keys.UnpackedBytes);
             _samples[hosted] = (Math.Min(1, share), shard.Now);
         }

@@ -120,6 +120,8 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
         }
     }
 
+    internal override bool HoldsRows(HostedReplica hosted) => _exports.Values.Any(export => export.Hosted == hosted && export.IsFreezing);
+
     public override void Tick()
     {
         foreach (var export in _exports.Values.ToArray())
@@ -164,8 +166,23 @@ internal sealed class Exports(ShardContext shard, HostedReplicas replicas, Slice
     {
         var (frozen, chunk, next) = (export.Frozen!, default(Record?), from);
         var large = frozen.LargeKeyAt(from);
-        if (large is not null) next++;
-        else if (from < frozen.PlaceCount) (chunk, next) = await frozen.Chunk(from, PartBytesMax, slicer);
+        if (large is not null)
+        {
+            next++;
+        }
+        else if (from < frozen.PlaceCount)
+        {
+            if (await frozen.TryChunk(from, PartBytesMax, slicer) is not { } built)
+            {
+                // The reader asks another node.
+                _exports.Remove(export.Number);
+                request.Send(null);
+                return;
+            }
+
+            (chunk, next) = built;
+        }
+
         (export.EndsAt, export.HasReplied) = (shard.Now + ReaderPatience, true);
         var isLast = next == frozen.PlaceCount;
         if (isLast) _exports.Remove(export.Number);

@@ -77,7 +77,12 @@ internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
             await slicer.Visit(VisitBytes * (_visited - before));
         }
 
-        while (_large.TryDequeue(out var key)) _uses.AddRange(await new LargeKeySurvey(replica, key).Run(features, slicer));
+        while (_large.TryDequeue(out var key))
+        {
+            var isReadable = await replica.Durable.Load(key, slicer) is not null && replica.Durable.IsReady(key);
+            if (isReadable) _uses.AddRange(await new LargeKeySurvey(replica, key).Run(features, slicer));
+        }
+
         foreach (var feature in features) await feature.EndReplica(replica, countsKeys, AddIndex, slicer);
     }
 

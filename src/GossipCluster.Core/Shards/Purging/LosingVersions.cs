@@ -51,11 +51,14 @@ internal sealed class LosingVersions(ShardContext shard, HostedReplica hosted, S
             while (position < KeyTable.WalkEnd)
             {
                 var keys = Replica.Durable.Keys.Walk(position, out _, out var next).ToArray();
-                foreach (var (key, tree) in keys) await Find(key, tree, slicer);
+                foreach (var entry in keys.Where(MayHaveRegisters)) await Find(entry.Key, await Replica.LoadAtLast(entry, slicer), slicer);
                 position = next;
             }
         }
     }
+
+    private static bool MayHaveRegisters(KeyEntry entry) =>
+        !entry.IsCold || (!entry.Key.IsAtomic && entry.Type is DataType.Register or DataType.Map);
 
     private static bool IsVersion(ReadOnlySpan<byte> path) =>
         path[ItemPath.LastNodeOf(path, out var type)] == ItemPath.Value && type == DataType.Register;

@@ -47,7 +47,7 @@ internal sealed class ReplicaWaits(HostedReplica hosted, SlicedWork work)
             while (position < KeyTable.WalkEnd)
             {
                 var keys = Replica.Durable.Keys.Walk(position, out _, out position);
-                foreach (var (key, _) in keys)
+                foreach (var key in keys.Select(entry => entry.Key))
                 {
                     if (Receipts.RequestWithDataIn(Replica, key) is { } request) kept.Add((key, request));
                 }

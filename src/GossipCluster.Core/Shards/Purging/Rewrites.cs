@@ -58,7 +58,7 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
         }
     }
 
-    private static long BytesOf(HostedReplica hosted, Key key) => hosted.Replica.Durable.TreeOf(key).ByteCount;
+    private static long BytesOf(HostedReplica hosted, Key key) => hosted.Replica.Durable.EntryOf(key).ByteCount;
 
     private static async Sliced<List<Key>> FindEdited(Replica replica, TypeDefinition type, HashSet<Key>? among, Slicer slicer)
     {
@@ -66,10 +66,10 @@ internal sealed class Rewrites(ShardContext shard, SlicedWork work, KeyRequests 
         for (var position = 0UL; position < KeyTable.WalkEnd;)
         {
             var keys = replica.Durable.Keys.Walk(position, out _, out position).ToArray();
-            foreach (var (key, tree) in keys)
+            foreach (var entry in keys.Where(entry => among?.Contains(entry.Key) != false && entry.Type == type.Type))
             {
-                var isCandidate = among?.Contains(key) != false && !tree.IsEmpty && tree.Type == type.Type;
-                if (isCandidate && await type.Rewriter!.IsNeededBy(tree, slicer)) edited.Add(key);
+                var tree = await replica.LoadAtLast(entry, slicer);
+                if (!tree.IsEmpty && await type.Rewriter!.IsNeededBy(tree, slicer)) edited.Add(entry.Key);
             }
 
             await slicer.Visit(keys.Length * Slicer.LookupBytes);

@@ -1,6 +1,8 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
+using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Replication;
 
@@ -35,6 +37,9 @@ internal sealed class FullTransfers(
 
     /// <summary>The peer that is sending a transfer; null if there is none.</summary>
     public NodeName? Source => replica.Incoming is null ? null : _source;
+
+    /// <summary>The states that peers are receiving.</summary>
+    public IReadOnlyCollection<FrozenReplica> Outgoing => _outgoing.Values;
 
     /// <summary>Releases the frozen state for a peer that will not resume its transfer.</summary>
     public void EndTo(NodeName peer) => _outgoing.Remove(peer);
@@ -80,8 +85,18 @@ internal sealed class FullTransfers(
 
         frozen = rules.StateToSend(replica, frozen);
         var next = frozen.Transfer == request.Transfer ? Math.Max(0, request.From) : 0;
-        var record = next < frozen.PlaceCount ? frozen.Chunk(next, options.PartBytesMax, commit.StartSlices()) : (frozen.End(), next);
-        commit.Then(record, built => host.Send(from, new PeerMessage.TransferPart(built.Chunk, commit.Stamp)));
+        Sliced<(Record Chunk, int Next)?> record = next < frozen.PlaceCount
+            ? frozen.TryChunk(next, options.PartBytesMax, commit.StartSlices())
+            : ((Record, int)?)(frozen.End(), next);
+        var lostBefore = replica.Durable.Cold.Counts.Lost;
+        commit.Then(record, Send);
+
+        // A lost row is repaired in the replica, and never in a frozen state.
+        void Send((Record Chunk, int Next)? built)
+        {
+            if (built is var (chunk, _)) host.Send(from, new PeerMessage.TransferPart(chunk, commit.Stamp));
+            else if (replica.Durable.Cold.Counts.Lost > lostBefore) EndTo(from);
+        }
     }
 
     /// <summary>Starts or resumes a transfer from a peer, unless another peer is sending one, or this one has nothing new.</summary>
@@ -132,7 +147,7 @@ internal sealed class FullTransfers(
         {
             EndFrom(from);
             _passedOver.Clear();
-            commit.TryStageAlone(() => commit.Then(replica.Stage(part.Record, commit.StartSlices()), error => Ended(from, error is null)));
+            commit.TryStageAlone(() => commit.Then(replica.Stage(part.Record, commit.StartSlices()), error => Ended(from, error)));
         }
         else if (part.Record.Kind != RecordKind.TransferChunk) commit.RecordsRefused++;
         else commit.Then(commit.StageFromPeer([part.Record]), staged => Continue(from, staged.IsNew));
@@ -178,11 +193,18 @@ internal sealed class FullTransfers(
         if (isNew) commit.WhenDurable(() => RequestNext(from));
     }
 
-    private void Ended(NodeName from, bool isStaged)
+    private void Ended(NodeName from, WireError? error)
     {
         // The source has changed since its state was frozen. A normal sync brings the rest.
-        if (isStaged) commit.WhenDurable(() => sync.Start(from));
+        if (error is null) commit.WhenDurable(() => sync.Start(from));
+        else if (error == KeyJoin.Unreadable) BeginAgain();
         else commit.RecordsRefused++;
+    }
+
+    /// <summary>One of the received rows may be lost. If it is an own row, a later state of the source can replace it.</summary>
+    private void BeginAgain()
+    {
+        if (!commit.Defers(BeginAgain)) DiscardIncoming();
     }
 
     private void RequestNext(NodeName peer)

@@ -3,6 +3,7 @@ using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
+using GossipCluster.Core.Wire;
 
 namespace GossipCluster.Core.Shards.Replication;
 
@@ -16,6 +17,8 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
 {
     // Work in slices can take seconds, far longer than a write to disk.
     private const int DeferredFactorAfterPause = 16;
+
+    private static readonly WireError NotFromPeers = new("a kind of record that peers send", 0);
 
     private readonly List<Answer> _answers = [];
     private readonly Queue<Action> _alone = new();
@@ -111,17 +114,27 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     /// False if earlier changes of the key may be missing. A primary then leaves out what may skip a share: the answer does not count, and
     /// a second attempt or a sync brings everything. A fallback cannot, because it lacks even what all primaries have.
     /// </param>
-    public async Sliced<(bool IsNew, bool IsAccepted)> StageFromPeer(IReadOnlyList<Record> records, bool hasPast = true)
+    /// <param name="thawedBytesMax">It takes no more records once cold keys of this size have come into memory.</param>
+    public async Sliced<(bool IsNew, bool IsAccepted)> StageFromPeer(
+        IReadOnlyList<Record> records, bool hasPast = true, long thawedBytesMax = long.MaxValue)
     {
         var (slicer, before, refused) = (StartSlices(), replica.GatheredCount, 0);
-        for (var i = 0; i < records.Count; i++)
+        var loadedBefore = replica.Pending.LoadedBytes;
+        var isCut = false;
+        for (var i = 0; i < records.Count && !isCut; i++)
         {
             if (records[i].Kind == RecordKind.IdCompaction || (!hasPast && role.IsPrimary && replica.MaySkipShare(records[i]))) continue;
-            if (!IsFromPeers(records[i].Kind) || await replica.Stage(records[i], slicer) is not null) refused++;
+
+            var error = IsFromPeers(records[i].Kind) ? await replica.Stage(records[i], slicer) : NotFromPeers;
+
+            // Later records may need the one that could not be staged: rule 8 (causal order).
+            var isOverLimit = i + 1 < records.Count && replica.Pending.LoadedBytes - loadedBefore > thawedBytesMax;
+            isCut = error == KeyJoin.Unreadable || isOverLimit;
+            if (error is not null && error != KeyJoin.Unreadable) refused++;
         }
 
         RecordsRefused += refused;
-        return (replica.GatheredCount > before, refused == 0);
+        return (replica.GatheredCount > before, refused == 0 && !isCut);
     }
 
     /// <summary>Reports a local write once everything that is staged is durable.</summary>

@@ -15,6 +15,9 @@ namespace GossipCluster.Core.Shards.Replication;
 internal sealed class PairwiseSync(
     Replica replica, ReplicaRole role, GroupCommit commit, IReplicaHost host, ReplicationOptions options, ulong incarnation)
 {
+    // A small delta brings its whole key into memory.
+    private const int ThawedBytesMax = 1 << 20;
+
     // The last request to each peer, and this replica's clock in it.
     private readonly Dictionary<NodeName, (long Number, DotSet Clock)> _asked = [];
 
@@ -86,7 +89,7 @@ internal sealed class PairwiseSync(
 
     /// <summary>Stages a part. Once it is durable, requests the next one or ends the sync.</summary>
     public void Receive(NodeName from, PeerMessage.SyncPart part) =>
-        commit.Then(commit.StageFromPeer(part.Records), staged => Continue(from, part, staged.IsNew));
+        commit.Then(commit.StageFromPeer(part.Records, thawedBytesMax: ThawedBytesMax), staged => Continue(from, part, staged));
 
     /// <summary>A peer has nothing new, but does not recognize its changes under their new names. A full disk never learns them.</summary>
     /// <remarks>Its answer names no request. So it counts only for this ring, and not for a client that waits for a sync.</remarks>
@@ -97,11 +100,12 @@ internal sealed class PairwiseSync(
         if (stamp.RingVersion == role.Watermarks.RingVersion) role.NoteSync(peer, RequestsSoFar, stamp);
     }
 
-    private void Continue(NodeName from, PeerMessage.SyncPart part, bool isNew)
+    private void Continue(NodeName from, PeerMessage.SyncPart part, (bool IsNew, bool IsAccepted) staged)
     {
         // A duplicated part must not trigger a second request: only new data keeps a conversation going.
-        if (part.IsComplete) commit.WhenDurable(() => End(from, part.Request.Number, part.Stamp));
-        else if (isNew) commit.WhenDurable(() => Start(from));
+        var hasRest = staged is { IsNew: true, IsAccepted: false };
+        if (part.IsComplete && !hasRest) commit.WhenDurable(() => End(from, part.Request.Number, part.Stamp));
+        else if (staged.IsNew) commit.WhenDurable(() => Start(from));
         else commit.WhenDurable(() => ContinueOvertaken(from, part));
     }
 

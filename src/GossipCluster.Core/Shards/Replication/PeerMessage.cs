@@ -106,7 +106,7 @@ public abstract record PeerMessage
     /// <summary>The replica's state. It includes everything that had reached the replica before the request.</summary>
     /// <param name="Number">From the request: an answer to an earlier request may arrive late.</param>
     /// <param name="Stamp">The state of the answering replica.</param>
-    /// <param name="Items">The root of its hash tree over the live items. Replicas with equal clocks have equal roots.</param>
+    /// <param name="Items">Its <see cref="Data.Replicas.Replica.ComparableRoot"/>.</param>
     /// <param name="RefusedUpTo">The node refuses writes with ids from before then (<see cref="WriteId.MadeAt"/>).</param>
     public sealed record StampReply(ulong Number, Stamp Stamp, UInt128 Items, long RefusedUpTo) : PeerMessage;
 
@@ -115,4 +115,9 @@ public abstract record PeerMessage
 
     /// <summary>Read repair: the state of a key, for a replica that a reader found to lack part of it. No answer.</summary>
     public sealed record Repair(Record KeyState) : PeerMessage;
+
+    /// <summary>The sender has lost the row of a cold key. Answered by <see cref="Repair"/>, if the receiver can list the dots.</summary>
+    /// <param name="Key">The key.</param>
+    /// <param name="Clock">The sender's clock.</param>
+    public sealed record RowRequest(Key Key, DotSet Clock) : PeerMessage;
 }

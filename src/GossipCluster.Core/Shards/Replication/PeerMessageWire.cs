@@ -46,7 +46,8 @@ public static class PeerMessageWire
         (15, Fields(
             ListOf(Varint), Records, Flag,
             (ops, records, isWhole) => new ReplicateAll(ops, records, isWhole), m => (m.Ops, m.Records, m.IsWhole))),
-        (16, Fields(Records, Flag, (records, toGateway) => new Relay(records, toGateway), m => (m.Records, m.ToGateway)))));
+        (16, Fields(Records, Flag, (records, toGateway) => new Relay(records, toGateway), m => (m.Records, m.ToGateway))),
+        (17, Fields(Key.Form, DotSet.Form, (key, clock) => new RowRequest(key, clock), m => (m.Key, m.Clock)))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, PeerMessage message) => Message.Write(writer, message);

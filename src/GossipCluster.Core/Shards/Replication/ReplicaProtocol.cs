@@ -145,7 +145,7 @@ internal sealed class ReplicaProtocol
     public void RepairPeer(NodeName peer, Key key, DotSet peerClock)
     {
         // The whole state of a large key would hold up both shards. A sync usually needs only a few deltas. A fallback leaves it to its handoff.
-        var isLarge = Replica.IsLarge(key);
+        var isLarge = Replica.IsLarge(key) || !Replica.Durable.IsReady(key);
         if (isLarge && IsPrimary) Sync.Offer(peer);
         if (!isLarge && _rules.RepairOf(Replica, key, peerClock) is { } state) _host.Send(peer, new PeerMessage.Repair(state));
     }
@@ -238,9 +238,13 @@ internal sealed class ReplicaProtocol
                 _host.Report(new ReplicaEffect.Acknowledged(all.Ops, from, true, all.Stamp));
                 break;
             case PeerMessage.Repair repair:
-                // A repair is never applied to a fallback: it would receive data that nobody hands off for it.
-                if (!Role.AcceptsData || Defers(from, message)) return;
-                Commit.Finish(Commit.StageFromPeer([repair.KeyState]));
+                // A fallback takes only a lost row, which its handoff needs. It would otherwise get data that nobody hands off for it.
+                if ((!Role.AcceptsData && !Replica.LostRows.HasAny) || Defers(from, message)) return;
+                if (Replica.LostRows.RepairFrom(repair.KeyState) is { } own) Commit.Finish(Replica.Stage(own, Commit.StartSlices()));
+                else if (Role.AcceptsData) Commit.Finish(Commit.StageFromPeer([repair.KeyState]));
+                break;
+            case PeerMessage.RowRequest request:
+                Replica.Durable.WhenReady(request.Key, isReady => ReplaceRow(from, request, isReady));
                 break;
             case PeerMessage.Offer offer:
                 NoteStamp(from, offer.Stamp);
@@ -298,6 +302,12 @@ internal sealed class ReplicaProtocol
 
     private static void Acknowledge((GroupCommit Commit, NodeName From, PeerMessage.Copies Message) copy, (bool, bool IsAccepted) staged) =>
         copy.Commit.AcknowledgeWhenDurable(copy.From, copy.Message, counts: copy.Message.IsWhole && staged.IsAccepted);
+
+    private void ReplaceRow(NodeName peer, PeerMessage.RowRequest request, bool isReady)
+    {
+        var canSend = isReady && !Replica.Options.Limits.IsHuge(Replica.Durable.InMemory(request.Key));
+        if (canSend && Replica.ReplacementOf(request.Key, request.Clock) is { } state) _host.Send(peer, new PeerMessage.Repair(state));
+    }
 
     private WriteContext InRole(in WriteContext context) =>
         context with { MayRemove = context.MayRemove && _rules.MayRemove(Role), BreakCover = _rules.BreakCover };

@@ -103,7 +103,7 @@ internal sealed class Settling(
     {
         var finishedUpTo = FinishedUpTo(host.RefusedUpTo, host.OldestRunningId);
         commit.WhenDurable(() =>
-            host.Send(from, new PeerMessage.StampReply(request.Number, commit.Stamp, replica.HashTree.Root, finishedUpTo)));
+            host.Send(from, new PeerMessage.StampReply(request.Number, commit.Stamp, replica.ComparableRoot, finishedUpTo)));
     }
 
     public void Receive(NodeName from, PeerMessage.StampReply reply)

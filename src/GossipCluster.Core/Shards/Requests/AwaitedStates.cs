@@ -20,8 +20,8 @@ internal sealed class AwaitedStates(ShardContext shard)
     {
         if (read.NeedsStates || read.HasAnswerFromBehind || !read.Regions.Route.IsOwn || !IsUpToDate(read)) return false;
 
-        var tree = read.Hosted.Replica.Durable.TreeOf(read.Key);
-        if (tree.ByteCount < StateBytesMin || !TypeDefinition.Of(tree.Type).Policy.ReadsAwaitWrites) return false;
+        var entry = read.Hosted.Replica.Durable.EntryOf(read.Key);
+        if (entry.ByteCount < StateBytesMin || !TypeDefinition.Of(entry.Type).Policy.ReadsAwaitWrites) return false;
 
         // Equal clocks with different digests mean damage, which no write explains.
         if (read.FirstClockOf(peer) is not { } theirs || read.FirstClockOf(shard.Self) is not { } own || own.Equals(theirs)) return false;

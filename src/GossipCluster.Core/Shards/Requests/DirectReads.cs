@@ -47,7 +47,7 @@ internal sealed class DirectReads(
     private bool TryAnswer(in DirectRead read, HostedReplica hosted, in WriteContext context)
     {
         var command = read.Command;
-        if (hosted.Replica.IsLarge(command.Key)) return false;
+        if (hosted.Replica.IsLarge(command.Key) || !hosted.Replica.Durable.IsReady(command.Key)) return false;
 
         var result = hosted.Protocol.Read(command.Key, (Procedure)command.Operation, context, Slicer.Unlimited).GetResult();
         if (result.Error is not null) return false;

@@ -1,6 +1,7 @@
 using System.Text;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Rounds;
@@ -177,7 +178,8 @@ internal sealed class Listing(ShardContext shard, HostedReplicas replicas, Slice
 
         async Sliced Walk(Slicer slicer)
         {
-            if (replicas.Find(address) is { } hosted) await hosted.Replica.FindKeys(prefix.ToArray(), Add, GoesOn, slicer);
+            // Without a last part, the coordinator asks another node.
+            if (replicas.Find(address) is { } hosted && !await hosted.Replica.FindKeys(prefix.ToArray(), Add, GoesOn, slicer)) return;
             Send(isLast: true);
         }
 

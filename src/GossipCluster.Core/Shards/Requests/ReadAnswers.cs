@@ -57,6 +57,12 @@ internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, S
     private void Answer(in Question question)
     {
         var hosted = replicas[question.At];
+        if (!hosted.Replica.Durable.IsReady(question.Key))
+        {
+            AnswerAfterLoad(question, hosted.Replica);
+            return;
+        }
+
         var snapshot = hosted.Replica.SnapshotOf(question.Key);
         var isLarge = work.IsLarge(snapshot.ByteCount);
         var answer = new DigestRead(
@@ -66,6 +72,12 @@ internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, S
         else if (work.IsFull) Send(question, new NotTaken(answer.Call, RefusalReason.Busy));
         else AnswerAfterScan(question, hosted.Replica, snapshot, answer);
     }
+
+    private void AnswerAfterLoad(Question question, Replica replica) => replica.Durable.WhenReady(question.Key, isReady =>
+    {
+        if (isReady) Answer(question);
+        else Send(question, new NotTaken(question.Request.Call, RefusalReason.StorageUnavailable));
+    });
 
     private void AnswerAfterScan(Question question, Replica replica, in KeySnapshot key, DigestRead answer)
     {

@@ -231,10 +231,24 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     /// <summary>Gives the own state as the answer of this node, or of a peer whose state it includes.</summary>
     private void AnswerOwn(RunningRead read, NodeName node)
     {
+        if (!read.Hosted.Replica.Durable.IsReady(read.Key))
+        {
+            AnswerOwnAfterLoad(read, node);
+            return;
+        }
+
         var (snapshot, isBehind) = (read.Hosted.Replica.SnapshotOf(read.Key), shard.Rules.IsBehind(read.Hosted.Protocol, read.RingVersion));
         if (work.IsLarge(snapshot.ByteCount)) AnswerOwnAfterScan(read, node, snapshot, isBehind);
         else AnswerOwn(read, node, snapshot, isBehind);
     }
+
+    /// <summary>If the disk is late, the read asks a peer for its state, as it does for any late answer.</summary>
+    private void AnswerOwnAfterLoad(RunningRead read, NodeName node) => read.Hosted.Replica.Durable.WhenReady(read.Key, isReady =>
+    {
+        if (read.Machine.IsAnswered) return;
+        if (isReady) AnswerOwn(read, node);
+        else FeedSoon(read, ReadInput.Refused(node, RefusalReason.StorageUnavailable));
+    });
 
     private void AnswerOwnAfterScan(RunningRead read, NodeName node, in KeySnapshot snapshot, bool isBehind)
     {

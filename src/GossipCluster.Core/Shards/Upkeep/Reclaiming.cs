@@ -83,7 +83,7 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
                 commit.Then(work, hosted, CountExpired);
             }
 
-            isWaiting |= commit.IsPaused && hosted.Replica.Cleanup.FirstEnded is not null;
+            isWaiting |= hosted.Replica.Cleanup.WaitsForRows || (commit.IsPaused && hosted.Replica.Cleanup.FirstEnded is not null);
         }
 
         _mayHaveExpired = left <= 0 || isWaiting;
@@ -92,8 +92,11 @@ internal sealed class Reclaiming(ShardContext shard, HostedReplicas replicas, Sy
     /// <summary>Returns the slicer for deleting a key, and takes its cost from what is left of the step.</summary>
     private static Slicer SlicerFor(HostedReplica hosted, Key key, ref int left)
     {
-        var tree = hosted.Replica.Pending.TreeOf(key);
-        left -= 1 + (tree.ByteCount / BytesPerKey);
+        var entry = hosted.Replica.Pending.EntryOf(key);
+        left -= 1 + (entry.ByteCount / BytesPerKey);
+        if (entry.IsCold) return hosted.Protocol.Commit.StartSlices();
+
+        var tree = entry.Value;
         var count = 0;
         for (var items = tree.GetEnumerator(); count <= FewItems && items.MoveNext();) count++;
         return count <= FewItems ? Slicer.Unlimited : hosted.Protocol.Commit.StartSlices();

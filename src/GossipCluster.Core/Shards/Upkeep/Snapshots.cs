@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Shards.Hosting;
 
 namespace GossipCluster.Core.Shards.Upkeep;
 
 /// <summary>A part of a replica's snapshot.</summary>
 /// <param name="Index">The number of the part, from 0.</param>
-/// <param name="Records">Its content.</param>
+/// <param name="Records">Its content. Records of the kind <see cref="RecordKind.Row"/> must be durable before the snapshot counts.</param>
 /// <param name="Position">The last position of the log whose effect the snapshot includes.</param>
 /// <param name="IsLast">True if no more parts follow.</param>
 public sealed record SnapshotPart(int Index, ImmutableArray<Record> Records, long Position, bool IsLast)
@@ -18,7 +19,7 @@ public sealed record SnapshotPart(int Index, ImmutableArray<Record> Records, lon
 /// <summary>
 /// Snapshots of replicas for the disk. The content is fixed when a snapshot starts; later changes of the replica do not affect it.
 /// </summary>
-internal sealed class Snapshots(HostedReplicas replicas)
+internal sealed class Snapshots(HostedReplicas replicas, ColdKeys cold)
 {
     private readonly Dictionary<ReplicaAddress, RunningSnapshot> _running = [];
 
@@ -33,18 +34,30 @@ internal sealed class Snapshots(HostedReplicas replicas)
     public SnapshotPart? Begin(ReplicaAddress address, long set, int partBytesMax)
     {
         if (replicas.Find(address) is not { } hosted) return null;
-        var records = hosted.Replica.Snapshots.InSlices(partBytesMax).GetEnumerator();
-        _running[address] = new RunningSnapshot(set, partBytesMax, records, Position);
+        var rows = cold.Begin(hosted, set);
+        var records = hosted.Replica.Snapshots.InSlices(partBytesMax, rows).GetEnumerator();
+        _running[address] = new RunningSnapshot(set, partBytesMax, records, Position) { Rows = rows };
         return NextPart(address);
     }
 
-    /// <summary>Returns the part after the one with this index; null if that was the last one or belonged to another snapshot.</summary>
-    public SnapshotPart? Continue(ReplicaAddress address, long set, int index) =>
-        _running.TryGetValue(address, out var running) && running.Set == set && running.Index == index + 1 ? NextPart(address) : null;
+    /// <summary>The part with this index is on disk. Returns the next one; null after the last, and for another snapshot.</summary>
+    /// <remarks>For the last part, call it only when a start would read this snapshot.</remarks>
+    public SnapshotPart? Continue(ReplicaAddress address, long set, int index)
+    {
+        if (!_running.TryGetValue(address, out var running) || running.Set != set || running.Index != index + 1) return null;
+        if (!running.HasEnded) return NextPart(address);
+
+        _running.Remove(address);
+        if (running.Rows is { } rows) cold.Complete(replicas[address], rows);
+        return null;
+    }
 
     public void Drop(ReplicaAddress address, long set)
     {
-        if (_running.GetValueOrDefault(address)?.Set == set) _running.Remove(address);
+        if (_running.GetValueOrDefault(address)?.Set != set) return;
+
+        _running.Remove(address);
+        cold.Drop(replicas[address]);
     }
 
     private SnapshotPart NextPart(ReplicaAddress address)
@@ -58,7 +71,6 @@ internal sealed class Snapshots(HostedReplicas replicas)
             if (full is not null) return full;
         }
 
-        _running.Remove(address);
         return running.Take(isLast: true);
     }
 }
@@ -72,6 +84,12 @@ internal sealed record RunningSnapshot(long Set, int PartBytesMax, IEnumerator<R
     /// <summary>The number of the next part.</summary>
     public int Index { get; private set; }
 
+    /// <summary>Null if the node has no file for rows.</summary>
+    public SnapshotRows? Rows { get; init; }
+
+    /// <summary>True once the last part was taken.</summary>
+    public bool HasEnded { get; private set; }
+
     public bool HasRoomFor(Record record) => _part.Count == 0 || _bytes + record.WireBytes <= PartBytesMax;
 
     public void Add(Record record)
@@ -83,6 +101,7 @@ internal sealed record RunningSnapshot(long Set, int PartBytesMax, IEnumerator<R
     public SnapshotPart Take(bool isLast)
     {
         _bytes = 0;
+        HasEnded = isLast;
         return new SnapshotPart(Index++, _part.DrainToImmutable(), Position, isLast);
     }
 }

@@ -113,7 +113,7 @@ internal sealed class UnreportedExpiries(ShardContext shard, HostedReplica hoste
             CountOverflow();
         }
 
-        while (_waiting.TryPeek(out var first) && (!Sink.Awaits(first.Event) || hosted.Replica.Durable.TreeOf(first.Key).IsEmpty))
+        while (_waiting.TryPeek(out var first) && (!Sink.Awaits(first.Event) || hosted.Replica.Durable.EntryOf(first.Key).IsEmpty))
         {
             TakeFirst();
             _awaitedSince = null;

@@ -154,9 +154,18 @@ internal sealed class LocalScan(SearchTask task, IReadOnlyList<Moment> sources, 
 
     private async Sliced TestOnce(Key key, Moment source)
     {
-        var tree = source.Has(key) && IsWanted(key) ? source.TreeOf(key) : ItemTree.Empty;
-        if (!tree.IsEmpty && (!_plan.IsTotal || _counted.Add(key))) await _matches.Test(key, tree, source);
+        var entry = source.Has(key) && IsWanted(key) ? source.EntryOf(key) : default;
+        if (!entry.IsEmpty && (!_plan.IsTotal || _counted.Add(key))) await Test(key, await source.Durable.Cold.Load(entry, slicer), source);
         await slicer.Visit(Slicer.LookupBytes);
+    }
+
+    /// <summary>The items are null if the key is cold and the disk has failed.</summary>
+    private Sliced Test(Key key, ItemTree? items, Moment source)
+    {
+        if (items is { } tree) return _matches.Test(key, tree, source);
+
+        _failure ??= Findings.NotReady;
+        return default;
     }
 
     private async Sliced WalkKeys(Moment source)
@@ -169,10 +178,13 @@ internal sealed class LocalScan(SearchTask task, IReadOnlyList<Moment> sources, 
             _otherKeyCount += otherCount;
             position = next;
             await slicer.Visit((1L + otherCount) * Slicer.LookupBytes);
-            foreach (var (key, tree) in documents)
+
+            var rows = new RowsAhead(source.Durable.Cold);
+            if (source.Durable.Keys.ColdCount > 0) rows.Plan(documents.Where(entry => IsWanted(entry.Key)));
+            foreach (var entry in documents)
             {
                 if (!MayGoOn(source)) return;
-                if (IsWanted(key)) await _matches.Test(key, tree, source);
+                if (IsWanted(entry.Key)) await Test(entry.Key, await rows.ItemsOf(entry, slicer), source);
                 else await slicer.Visit(Slicer.LookupBytes);
             }
         }

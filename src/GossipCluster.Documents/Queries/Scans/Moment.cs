@@ -41,18 +41,22 @@ internal sealed class Moment : IDisposable
 
     public bool Has(Key key) => key.Flat.StartsWith(Bucket.BucketPrefix) && !key.IsHidden;
 
-    public ItemTree TreeOf(Key key) => _before.Count > 0 && _before.TryGetValue(key, out var old) ? old : Durable.TreeOf(key);
+    public KeyEntry EntryOf(Key key) => _before.Count > 0 && _before.TryGetValue(key, out var old) ? new(key, old) : Durable.EntryOf(key);
 
     /// <summary>The keys that the bucket had between two positions of a <see cref="KeyTable.Walk"/>, from the present table.</summary>
-    public List<KeyValuePair<Key, ItemTree>> DocumentsAmong(IReadOnlyCollection<KeyValuePair<Key, ItemTree>> table, ulong from, ulong next)
+    public List<KeyEntry> DocumentsAmong(IReadOnlyCollection<KeyEntry> table, ulong from, ulong next)
     {
-        var documents = new List<KeyValuePair<Key, ItemTree>>(table.Count);
+        var documents = new List<KeyEntry>(table.Count);
         foreach (var entry in table)
         {
             if (Has(entry.Key) && !_before.ContainsKey(entry.Key)) documents.Add(entry);
         }
 
-        documents.AddRange(_before.Where(entry => KeyTable.PositionOf(entry.Key) >= from && KeyTable.PositionOf(entry.Key) < next));
+        foreach (var (key, old) in _before)
+        {
+            if (KeyTable.PositionOf(key) >= from && KeyTable.PositionOf(key) < next) documents.Add(new KeyEntry(key, old));
+        }
+
         return documents;
     }
 

@@ -48,12 +48,19 @@ internal sealed class MemoryRoom(Func<(long Free, long Total)> measure, TimeProv
         }
     }
 
+    /// <inheritdoc cref="Actors.Store.NodeStatus.IsDiskShort"/>
+    public Func<bool> IsDiskShort { get; init; } = () => false;
+
+    /// <summary>False if writes that add data must be refused.</summary>
+    public bool TakesData => Has(0) && !IsDiskShort();
+
     /// <summary>True if the node is not full yet, although it may refuse the data of clients.</summary>
     public bool HasReserve => Bytes + _reserveBytes > 0;
 
-    /// <summary>Why <see cref="Has"/> has returned false.</summary>
+    /// <summary>Why <see cref="Has"/> or <see cref="TakesData"/> has returned false.</summary>
     public Shortage Shortage =>
-        Bytes >= 0 ? Shortage.LargeRequests
+        Bytes >= 0 && IsDiskShort() ? Shortage.Disk
+        : Bytes >= 0 ? Shortage.LargeRequests
         : Bytes + Math.Max(Clients.Bytes, ReplyMemory.OfProcess.ReservedBytes) >= 0 || IsFreeingBuffers ? Shortage.ClientBuffers
         : Shortage.Data;
 
@@ -108,4 +115,7 @@ internal enum Shortage
 
     /// <summary>Large requests, perhaps only the refused one. Small ones still fit.</summary>
     LargeRequests,
+
+    /// <summary>Nothing: it is the disk that is almost full.</summary>
+    Disk,
 }

@@ -28,6 +28,9 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     private static readonly Refusal BuffersFull = Refusal.Unavailable(
         "This node does not have enough memory for the write, because clients do not read their answers. It disconnects them. Try again.");
 
+    private static readonly Refusal DiskShort = Refusal.Unavailable(
+        "This node does not have enough disk space for the write. Delete data, give the node a larger disk, or add nodes.");
+
     private long _bytes;
 
     // Counts towards the memory, but not towards the limit of bodies.
@@ -101,11 +104,11 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     }
 
     /// <summary>Refuses an operation that adds data while memory is short. Reads and removes continue.</summary>
-    public Refusal? RefuseGrowth(Operation operation) => operation.AddsData && !memory.Has(0) ? Refuse() : null;
+    public Refusal? RefuseGrowth(Operation operation) => operation.AddsData && !memory.TakesData ? Refuse() : null;
 
     /// <summary>The same, but the lease and the records of a subscription may use the reserve. Its handler may free the memory.</summary>
     public Refusal? RefuseGrowth(Operation operation, Key key) =>
-        operation.AddsData && !memory.Has(0) && !(IsOfSubscription(key) && memory.HasReserve) ? Refuse() : null;
+        operation.AddsData && !memory.TakesData && !(IsOfSubscription(key) && memory.HasReserve) ? Refuse() : null;
 
     private static bool IsOfSubscription(Key key) =>
         key.Type == BucketType.OfSubscriptions || (key.Type == "registers" && key.Bucket == BucketType.OfSubscriptions);
@@ -113,7 +116,12 @@ internal sealed class RequestBodies(HttpOptions options, MemoryRoom memory)
     private Refusal Refuse()
     {
         MemoryMetrics.CountRefusal();
-        return memory.Shortage == Shortage.ClientBuffers ? BuffersFull : MemoryShort;
+        return memory.Shortage switch
+        {
+            Shortage.ClientBuffers => BuffersFull,
+            Shortage.Disk => DiskShort,
+            _ => MemoryShort,
+        };
     }
 
     /// <summary>A client that stops in the middle of a large body is disconnected when others need its memory.</summary>

@@ -142,6 +142,7 @@ internal sealed class PropertiesReader
         "priority" => TakePriority(value),
         "retry_window" => TakeRetryWindow(value),
         "scan_budget" => TakeScanBudget(value),
+        "storage" => TakeStorage(value),
         "ttl" => TakeTimeToLive(value),
         "name" when _bucket is not null => Unless(value.ValueKind == JsonValueKind.String && value.ValueEquals(_bucket), "is the name of the bucket and cannot be changed"),
         _ when Fixed[name] is { } only => Unless(
@@ -256,6 +257,13 @@ internal sealed class PropertiesReader
 
         _properties = _properties with { ScanBudget = documents };
         return Unless(documents >= 0, "must be 0 or more: the documents that a query may read if no index fits it");
+    }
+
+    private string? TakeStorage(JsonElement value)
+    {
+        var wasOnDisk = _properties.IsOnDisk;
+        return TakeChoice(value, "memory", "disk", isOnDisk => _properties with { IsOnDisk = isOnDisk })
+            ?? Unless(_bucket is null || _properties.IsOnDisk == wasOnDisk, "belongs to the bucket type. Change it there");
     }
 
     private string? TakeTimeToLive(JsonElement value)

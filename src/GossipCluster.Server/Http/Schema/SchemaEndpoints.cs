@@ -105,6 +105,7 @@ internal sealed class SchemaEndpoints(
         props["retired"] = type.Properties.Retired;
         props["retry_window"] = (int)type.Properties.RetryWindow.TotalSeconds;
         if (type.Properties.ScanBudget is var budget and not BucketProperties.ScanBudgetDefault) props["scan_budget"] = budget;
+        if (type.Properties.IsOnDisk) props["storage"] = "disk";
         if (type.Properties.TimeToLive is { } timeToLive) props["ttl"] = timeToLive == TimeToLive.Never ? 0 : (int)timeToLive.TotalSeconds;
         props["w"] = Quorum(quorums.W);
         return props;

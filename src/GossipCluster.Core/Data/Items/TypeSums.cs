@@ -1,0 +1,30 @@
+namespace GossipCluster.Core.Data.Items;
+
+/// <summary>A sum for each bucket type. A replica has few types, so this is a list.</summary>
+internal sealed class TypeSums
+{
+    private readonly List<Sum> _sums = [];
+
+    public void Add(Key key, long amount)
+    {
+        if (amount == 0) return;
+
+        var type = key.TypeBytes;
+        foreach (var sum in _sums)
+        {
+            if (!type.SequenceEqual(sum.TypeBytes)) continue;
+
+            sum.Total += amount;
+            return;
+        }
+
+        _sums.Add(new Sum(key.Type, type.ToArray()) { Total = amount });
+    }
+
+    public long Of(IReadOnlyCollection<string> types) => _sums.Where(sum => types.Contains(sum.Type)).Sum(sum => sum.Total);
+
+    private sealed record Sum(string Type, byte[] TypeBytes)
+    {
+        public long Total { get; set; }
+    }
+}
