@@ -27,6 +27,7 @@ internal sealed class SelfSource : ISelfSource
         _facts = new SelfFacts(options.ClusterName, null, settings.Http.TokenKeys.Fingerprint, StartHistory.Read(data))
         {
             DataFolder = data,
+            DiskTakesValues = settings.Storage.Provider == StorageProvider.Sqlite,
             IsOpen = options.Open,
             FormsAlone = options.SeedsToForm == 1 && IsFirstSeed(options),
             SeedCount = options.Seeds.Distinct(StringComparer.OrdinalIgnoreCase).Count(),

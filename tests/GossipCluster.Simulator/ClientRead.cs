@@ -68,10 +68,18 @@ internal sealed class ClientRead(Simulation world, SimNode at, int partition, Ke
     /// </summary>
     public List<Write> Owed { get; } = [];
 
+    /// <summary>The nodes whose disks have not delivered the key.</summary>
+    public HashSet<NodeName> WithoutRow { get; } = [];
+
     /// <summary>How many disks had been lost and fallbacks emptied when the read started.</summary>
     public int LossesBefore { get; set; }
 
     public void Answered(NodeName node, UInt128 digest, DotSet clock) => Answers.Add((node, digest, clock));
+
+    public void Refused(NodeName node, RefusalReason reason)
+    {
+        if (reason == RefusalReason.StorageUnavailable) WithoutRow.Add(node);
+    }
 
     public void End(ReadOutcome outcome)
     {

@@ -177,11 +177,11 @@ internal sealed partial class Simulation
         && (read.LossesBefore != LossesSoFar
             || !read.Held.Exists(held => held.Write == write && held.Holders.Count == read.Primaries.Length));
 
-    /// <summary>Fallbacks may replace only primaries that are unreachable or have been silent for a long time.</summary>
+    /// <summary>Fallbacks may replace only primaries that are unreachable, have been silent for long, or cannot read the key.</summary>
     private void CheckUpToDate(ClientRead read, ReadOutcome.Found found)
     {
         if (found.UpToDate >= read.Quorum.R || Now >= read.PatientUntil) return;
-        foreach (var primary in read.Primaries)
+        foreach (var primary in read.Primaries.Except(read.WithoutRow))
         {
             // A read that goes on in another region does not come back to a primary that was away.
             var isThere = !read.At.Suspects(primary) && (Plan.Regions == 1 || !read.Suspected.Contains(primary));

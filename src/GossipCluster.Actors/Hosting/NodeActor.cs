@@ -192,6 +192,7 @@ public sealed class NodeActor : ReceiveActor, IWithTimers
         var load = new LoadParts(_parts.Dissemination, disseminator, _links, _parts.Directory, _parts.Loads, _parts.Store.Repairs)
         {
             Memory = _parts.MemoryReports,
+            RowFile = _shardOptions?.Replica.RowFile as SqliteRowFile,
         };
         StartPart(LoadActor.CreateProps(_self, load, TimeProvider.System), "load");
         StartPart(

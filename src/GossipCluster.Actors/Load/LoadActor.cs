@@ -5,6 +5,7 @@ using GossipCluster.Actors.Dissemination;
 using GossipCluster.Actors.Links;
 using GossipCluster.Actors.Memory;
 using GossipCluster.Actors.Metadata;
+using GossipCluster.Actors.Storage.Sqlite;
 using GossipCluster.Actors.Store;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Placement;
@@ -83,7 +84,8 @@ internal sealed class LoadActor : ReceiveActor, IWithTimers
         // The runtime knows the limit only after its first collection.
         var heap = HeapUse.OfProcess.Use;
         if (heap.LimitBytes <= 0) heap = heap with { LimitBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes };
-        var report = MemoryReports.Of(heap, entropy.Replicas);
+        var usesDisk = !_parts.Directory.View.DiskTypes.IsEmpty || entropy.Replicas.Any(replica => replica.ColdBytes > 0);
+        var report = MemoryReports.Of(heap, entropy, usesDisk ? _parts.RowFile?.RoomBytes : null);
         reports.Keep(_self, report);
         Send(MessageKind.Memory, UpdateKind.Memory, report.ToBytes());
         if (entropy.Replicas.Any(replica => replica is { IsPrimary: true, HasSynced: false })) WarnIfFilled(reports);
@@ -141,4 +143,7 @@ internal sealed record LoadParts(
 {
     /// <summary>Written by this actor alone.</summary>
     public required MemoryReports Memory { get; init; }
+
+    /// <summary>Knows the free space of the disk. Null if the node keeps all values in memory.</summary>
+    public SqliteRowFile? RowFile { get; init; }
 }

@@ -87,6 +87,8 @@ internal sealed class ReadTrace(Activity read) : IReadTrace
 
     public void Answered(NodeName node, UInt128 digest, DotSet clock) => read.AddEvent(new ActivityEvent($"answer of {node.Text}"));
 
+    public void Refused(NodeName node, RefusalReason reason) => read.AddEvent(new ActivityEvent($"refusal of {node.Text}"));
+
     public void End(ReadOutcome outcome)
     {
         read.SetTag("gossipcluster.outcome", outcome.GetType().Name);

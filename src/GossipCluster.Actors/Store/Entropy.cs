@@ -25,4 +25,7 @@ public sealed record NodeEntropy(string Node, ImmutableArray<ReplicaEntropy> Rep
 
     /// <summary>Null if every write that this node has coordinated has kept its id.</summary>
     public DroppedIdsReport? DroppedIds { get; init; }
+
+    /// <summary>The memory of the values from disk that were used last.</summary>
+    public long RowCacheBytes { get; init; }
 }

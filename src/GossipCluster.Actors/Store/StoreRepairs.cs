@@ -25,6 +25,7 @@ internal sealed class StoreRepairs(RunningShards shards, RegionTraffic traffic) 
             Regions = RegionLag.Sum(parts.SelectMany(part => part.Regions)),
             Sent = traffic.Regions,
             DroppedIds = parts.Select(part => part.DroppedIds).Aggregate(DroppedIdsReport.Sum),
+            RowCacheBytes = parts.Sum(part => part.RowCacheBytes),
         };
     }
 

@@ -9,13 +9,12 @@ namespace GossipCluster.Commands.Cluster;
 internal static class MemoryPreview
 {
     private const string NoEstimate = "There is no estimate of memory: the node has just started, or runs an older version.";
-    private const string Remedy = "Add a node or memory first, or delete keys.";
 
     private static readonly TimeSpan TimeToCancel = TimeSpan.FromSeconds(10);
 
     public static CommandArgument IfFits { get; } = new(
         "--if-fits",
-        "Make the change only if the data is estimated to fit into the memory of the nodes. Otherwise exit with 6.",
+        "Make the change only if the data is estimated to fit into the memory and the disks of the nodes. Otherwise exit with 6.",
         ArgumentKind.Flag);
 
     /// <summary>Prints the estimate of a plan. A large cluster gets only its fullest members.</summary>
@@ -27,12 +26,18 @@ internal static class MemoryPreview
             return;
         }
 
-        var fullest = memory.Nodes.OrderByDescending(node => node.AfterPercent).Take(Zones.ListedNodesMax).ToHashSet();
+        var fullest = memory.Nodes.OrderByDescending(node => (node.Disk is { Filled: true }, node.AfterPercent))
+            .Take(Zones.ListedNodesMax)
+            .ToHashSet();
+        var hasDisks = memory.Nodes.Any(node => node.Disk is not null);
+        string[] diskHeaders = hasDisks ? ["room on disk", "receives on disk"] : [];
+        var rows = memory.Nodes.Where(fullest.Contains).Select(node => hasDisks ? [.. RowOf(node), .. CellsOf(node.Disk)] : RowOf(node));
         output.Line(string.Empty);
-        var rows = memory.Nodes.Where(fullest.Contains).Select(RowOf);
-        output.Table(["node", "memory", "used now", "receives", "used afterwards"], [.. rows]);
+        output.Table(["node", "memory", "used now", "receives", "used afterwards", .. diskHeaders], [.. rows]);
         if (memory.Nodes.Length > fullest.Count) output.Line($"The other {memory.Nodes.Length - fullest.Count} members are less full.");
-        output.Line(memory.Warning is { } warning ? $"{warning} {Remedy}" : "The data fits into memory.");
+
+        var fits = hasDisks ? "The data fits into memory and onto the disks." : "The data fits into memory.";
+        output.Line(memory.Warning is { } warning ? $"{warning} {RemedyFor(memory)}" : fits);
     }
 
     /// <summary>Warns if a change would fill a member. On a terminal, a person can then prevent the change.</summary>
@@ -58,11 +63,12 @@ internal static class MemoryPreview
 
         if (asks)
         {
-            await LossPreview.RequireYesAsync(run, $"{Remedy} Type yes to change the ring anyway: ", cancel);
+            await LossPreview.RequireYesAsync(run, $"{RemedyFor(memory)} Type yes to change the ring anyway: ", cancel);
             return warning;
         }
 
-        run.Output.Progress($"{Remedy} The ring changes in {TimeToCancel.TotalSeconds:0} s. To leave it as it is, press Ctrl-C.");
+        run.Output.Progress(
+            $"{RemedyFor(memory)} The ring changes in {TimeToCancel.TotalSeconds:0} s. To leave it as it is, press Ctrl-C.");
         await Task.Delay(TimeToCancel, cancel);
         return warning;
     }
@@ -85,6 +91,16 @@ internal static class MemoryPreview
     }
 
     private static MemoryPlan? EstimateOf(JsonElement plan) => plan.TryGetProperty("memory", out var json) ? json.As<MemoryPlan?>() : null;
+
+    private static string RemedyFor(MemoryPlan plan)
+    {
+        var lacksOnlyDisk = plan.Nodes.Any(node => node.Disk is { Filled: true }) && !plan.Nodes.Any(node => node.Filled);
+        return $"Add a node or {(lacksOnlyDisk ? "disk space" : "memory")} first, or delete keys.";
+    }
+
+    private static string[] CellsOf(MemberDisk? disk) => disk is null
+        ? ["-", "-"]
+        : [Units.Bytes(disk.RoomBytes), Units.Bytes(disk.IncomingBytes) + (disk.Filled ? " (too much)" : string.Empty)];
 
     private static IReadOnlyList<string> RowOf(MemberMemory node) =>
     [

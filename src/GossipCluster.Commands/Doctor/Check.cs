@@ -13,6 +13,7 @@ internal sealed record Check(string Id, string Invariant, Func<ClusterSnapshot, 
     [
         .. RuleChecks.All, .. NodeChecks.All, .. AgreementChecks.All, .. DataChecks.All, .. RegionChecks.All, .. MachineChecks.All,
         .. DecisionChecks.All, .. ServiceChecks.All, .. RemovalChecks.All, .. RoomChecks.All, PartitionCheck.Instance,
+        .. ColdChecks.All,
         SlowKeyCheck.Instance,
         ScanCheck.Instance,
         BackupCheck.Instance,

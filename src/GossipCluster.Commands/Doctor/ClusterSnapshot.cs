@@ -244,7 +244,11 @@ internal sealed record ClusterIdentity(string Name, string? Id, string Secret);
 /// <param name="Trouble">Why the node cannot write to it; empty if it can.</param>
 /// <param name="FreeBytes">Free disk space; null if unknown.</param>
 /// <param name="TotalBytes">The size of the disk; null if unknown.</param>
-internal sealed record DiskStatus(string Folder, string Trouble, long? FreeBytes, long? TotalBytes);
+internal sealed record DiskStatus(string Folder, string Trouble, long? FreeBytes, long? TotalBytes)
+{
+    /// <summary>False if the node keeps all values in memory, whatever their bucket types say. Null from an older node.</summary>
+    public bool? TakesValues { get; init; }
+}
 
 /// <summary>The answer of <c>/cluster/invariants</c>.</summary>
 /// <param name="Items">The number of live items checked.</param>
@@ -267,6 +271,9 @@ internal sealed record TypeAnswer(string Name, string Datatype = "set", int NVal
 {
     /// <summary>The region that votes on its decisions; empty in a cluster without regions, and null if it is not known.</summary>
     public string? Home { get; init; }
+
+    /// <summary>The word <c>disk</c>; null if its values are in memory.</summary>
+    public string? Storage { get; init; }
 }
 
 /// <summary>One entry of <c>refused</c> in the answer of <c>/cluster/redis</c>.</summary>

@@ -46,7 +46,7 @@ internal static class MachineChecks
         select new Finding(
             "disk-full", Gravity.Service, [node.Name],
             $"The disk of {node.Name} is almost full: {Units.Bytes(disk.FreeBytes!.Value)} of {Units.Bytes(disk.TotalBytes!.Value)} "
-                + "are free.",
+                + $"are free.{ColdChecks.Describe(node)}",
             "When the disk is full, the node accepts no more writes. Other nodes accept them instead, and their disks fill faster.",
             $"Find out what uses the space: du -xh --max-depth=2 \"$(df --output=target {disk.Folder} | tail -n 1)\" | sort -h | tail",
             CanPassDataOn(snapshot)

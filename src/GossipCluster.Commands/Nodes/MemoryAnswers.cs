@@ -35,7 +35,13 @@ internal sealed record MemberMemory(string Name, long LimitBytes, long AfterPerc
     public long IncomingBytes { get; init; }
 
     public bool Filled { get; init; }
+
+    /// <summary>Null unless the member keeps values on disk.</summary>
+    public MemberDisk? Disk { get; init; }
 }
+
+/// <summary>The free space on a member's disk beyond its reserve, and what the incoming data takes of it.</summary>
+internal sealed record MemberDisk(long RoomBytes, long IncomingBytes, bool Filled = false);
 
 /// <summary>A member whose removal would fill <paramref name="Fullest"/>, and maybe others.</summary>
 internal sealed record TightRemovalAnswer(string Node, string Fullest, long AfterPercent);

@@ -14,7 +14,11 @@ internal static class TopCommand
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(2);
 
     private static readonly CommandArgument View =
-        new("VIEW", "Show only this list: slow, hot, big, buckets or scans.") { Choices = ["slow", "hot", "big", "buckets", "scans"] };
+        new("VIEW", "Show only this list: slow, hot, big, buckets, scans or disk.")
+        {
+            Choices = ["slow", "hot", "big", "buckets", "scans", "disk"],
+        };
+
     private static readonly CommandArgument Limit =
         new("--limit", $"The rows of each list, up to {TopReport.LimitMax}. [default: {TopReport.LimitDefault}]", ArgumentKind.Number);
     private static readonly CommandArgument Watch = new("--watch", "Refresh every two seconds until interrupted.", ArgumentKind.Flag);
@@ -35,7 +39,7 @@ internal static class TopCommand
             throw new CommandException(Invariant($"--limit must be 1 to {TopReport.LimitMax}, not {limit}."), ExitCode.Usage);
 
         var view = run.TextOf(View);
-        var path = Invariant($"/cluster/top?limit={limit}{(view is "slow" or "hot" or "scans" ? "&sizes=false" : null)}");
+        var path = Invariant($"/cluster/top?limit={limit}{(view is "slow" or "hot" or "scans" or "disk" ? "&sizes=false" : null)}");
         while (true)
         {
             var answer = await AskAsync(run.Node, path, cancel);
@@ -68,6 +72,7 @@ internal static class TopCommand
         List<(string Name, Action<ICommandOutput, TopReport> Show)> lists =
             [("slow", ShowSlow), ("hot", ShowHot), ("big", ShowBig), ("buckets", ShowBuckets)];
         if (view is not null || report.Scans.Count > 0) lists.Add(("scans", ShowScans));
+        if (view is not null || report.Cold.Count > 0) lists.Add(("disk", ShowCold));
         foreach (var (index, list) in lists.Where(list => view is null || view == list.Name).Index())
         {
             if (index > 0) output.Line(string.Empty);
@@ -121,9 +126,28 @@ internal static class TopCommand
         ShowList(output, "Big keys (one copy)", ["memory", "partition", "key"], report.BigKeys, key =>
             [Units.Bytes(key.Bytes), Invariant($"{key.Partition}"), $"{key.Type}/{key.Bucket}/{key.Key}"]);
 
-    private static void ShowBuckets(ICommandOutput output, TopReport report) =>
-        ShowList(output, "Memory by bucket (all copies)", ["memory", "keys", "bucket"], report.Buckets, bucket =>
-            [Units.Bytes(bucket.Bytes), Invariant($"{bucket.Keys}"), $"{bucket.Type}/{bucket.Bucket}"]);
+    private static void ShowBuckets(ICommandOutput output, TopReport report)
+    {
+        var hasCold = report.Buckets.Any(bucket => bucket.ColdBytes > 0);
+        ShowList(output, "Memory by bucket (all copies)", ["memory", .. IfCold("on disk"), "keys", "bucket"], report.Buckets, bucket =>
+        [
+            Units.Bytes(bucket.Bytes),
+            .. IfCold(Units.Bytes(bucket.ColdBytes)),
+            Invariant($"{bucket.Keys}"),
+            $"{bucket.Type}/{bucket.Bucket}",
+        ]);
+
+        string[] IfCold(string cell) => hasCold ? [cell] : [];
+    }
+
+    private static void ShowCold(ICommandOutput output, TopReport report) =>
+        ShowList(output, "Values on disk", ["node", "values", "requests from disk", "free disk"], report.Cold, cold =>
+        [
+            cold.Node,
+            Units.Bytes(cold.Bytes),
+            cold.FromDiskPercent is { } percent ? Invariant($"{percent:0.#} %") : "no requests",
+            Units.Bytes(cold.DiskFreeBytes),
+        ]);
 
     private static void ShowScans(ICommandOutput output, TopReport report) =>
         ShowList(output, "Costly scans", ["documents", "budget", "per minute", "bucket", "query", "index to declare"], report.Scans, scan =>
@@ -148,6 +172,7 @@ internal static class TopCommand
         if (age > WatchInterval) yield return $"The sizes were measured {Units.Duration(age)} ago.";
         if (report.BucketsEstimated) yield return "There are too many buckets to count all of them, so their figures can be too low.";
         if (report.NearLimits.Count > 0) yield return "Something is near its limit. To see what to do: gossip doctor";
+        if (report.Damaged.Count > 0) yield return "Some values on disk are damaged. To see what to do: gossip doctor";
         if (report.Filtered) yield return "This token sees only the names in buckets that it may read.";
         if (report.Measuring.Count > 0) yield return $"The sizes of {string.Join(", ", report.Measuring)} are not ready yet. Try again.";
         if (report.Silent.Count > 0)

@@ -13,6 +13,8 @@ internal static class TopMerge
         SlowMs = reports.Min(report => report.SlowMs),
         SlowRequests = [.. Latest(JoinForwarded([.. reports.SelectMany(report => report.SlowRequests)]), limit)],
         Disks = [.. reports.SelectMany(report => report.Disks).OrderByDescending(disk => disk.WriteMs)],
+        Cold = [.. reports.SelectMany(report => report.Cold)],
+        Damaged = [.. reports.SelectMany(report => report.Damaged).Take(limit)],
         HotKeys = [.. Hottest(reports.SelectMany(report => report.HotKeys)).Take(limit)],
         BigKeys = [.. Biggest(reports.SelectMany(report => report.BigKeys)).Take(limit)],
         Buckets = [.. Biggest(reports.SelectMany(report => report.Buckets)).Take(limit)],
@@ -87,6 +89,7 @@ internal static class TopMerge
             Keys = same.Sum(bucket => bucket.Keys),
             Bytes = same.Sum(bucket => bucket.Bytes),
             IndexBytes = same.Sum(bucket => bucket.IndexBytes),
+            ColdBytes = same.Sum(bucket => bucket.ColdBytes),
         })
         .OrderByDescending(bucket => bucket.Bytes)
         .ThenBy(bucket => bucket.Bucket, StringComparer.Ordinal);

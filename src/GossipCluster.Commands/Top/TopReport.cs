@@ -26,6 +26,12 @@ internal sealed record TopReport
     /// <summary>The slowest comes first. A quorum hides a slow disk from all requests but those of its own node.</summary>
     public IReadOnlyList<DiskTime> Disks { get; init; } = [];
 
+    /// <summary>The nodes that have values on disk.</summary>
+    public IReadOnlyList<ColdValues> Cold { get; init; } = [];
+
+    /// <summary>Values that a disk has lost, and that no other node has replaced yet.</summary>
+    public IReadOnlyList<DamagedValue> Damaged { get; init; } = [];
+
     public IReadOnlyList<HotKey> HotKeys { get; init; } = [];
 
     public IReadOnlyList<BigKey> BigKeys { get; init; } = [];
@@ -51,6 +57,17 @@ internal sealed record TopReport
 /// <summary>The mean time of the latest writes to the disk of a node.</summary>
 internal sealed record DiskTime(string Node, double WriteMs);
 
+/// <summary>The values that a node has on disk instead of in memory, and its last ten seconds.</summary>
+/// <param name="Node">The node.</param>
+/// <param name="Bytes">The size of the values.</param>
+/// <param name="DiskFreeBytes">The free space of its disk.</param>
+/// <param name="FromDiskPercent">The share of the requests for one key that have waited for the disk; null without requests.</param>
+/// <param name="ReadsFailed">The reads from the disk that were late or have failed.</param>
+internal sealed record ColdValues(string Node, long Bytes, long DiskFreeBytes, double? FromDiskPercent = null, long ReadsFailed = 0);
+
+/// <summary>A key that a node cannot read. The names are null if the token may not read them.</summary>
+internal sealed record DamagedValue(string Node, string? Type = null, string? Bucket = null, string? Key = null);
+
 /// <summary>A key and its requests in the last minute.</summary>
 internal sealed record HotKey(string Type, string Bucket, string Key, int Partition, long Reads, long Writes, double PerSecond);
 
@@ -62,6 +79,9 @@ internal sealed record BigBucket(string Type, string Bucket, long Keys, long Byt
 {
     /// <summary>The part of <see cref="Bytes"/> that indexes and the tags for devices take.</summary>
     public long IndexBytes { get; init; }
+
+    /// <summary>The size of the values that are on disk, and so not part of <see cref="Bytes"/>.</summary>
+    public long ColdBytes { get; init; }
 }
 
 /// <summary>Something that is near its limit on these nodes. The names are null if it has none, or the token may not read them.</summary>

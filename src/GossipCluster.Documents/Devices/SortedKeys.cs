@@ -44,7 +44,7 @@ internal sealed class SortedKeys(Key anyOfType) : IKeySizes
         return _entries.Between([.. start, .. low], [.. start, .. high], isDescending: false).Select(flat => Key.OfFlat(flat));
     }
 
-    void IKeySizes.Add(ReadOnlySpan<byte> flat, long heldBytes, int itemBytes)
+    void IKeySizes.Add(ReadOnlySpan<byte> flat, long heldBytes, int itemBytes, bool isCold)
     {
         _visitedCount++;
         var reader = new WireReader(flat);

@@ -28,6 +28,15 @@ internal sealed record TrafficSample(long At)
     public long DiskFreeBytes { get; init; }
 
     public long MemoryBytes { get; init; }
+
+    /// <summary>The size of the values that are on disk instead of in memory; null if there are none.</summary>
+    public long? ColdBytes { get; init; }
+
+    /// <summary>The share of the requests for one key that have waited for the disk; null without such values or requests.</summary>
+    public double? FromDiskPercent { get; init; }
+
+    /// <summary>The reads of such values that were late or have failed; null without such values.</summary>
+    public long? ColdReadsFailed { get; init; }
 }
 
 /// <summary>Keeps the last hour of a few metrics in memory, so that the dashboard needs no other server.</summary>
@@ -52,6 +61,7 @@ internal sealed class TrafficHistory(TimeProvider clock, IStore? store = null) :
     private readonly long[] _latencies = new long[32 * BucketsPerDoubling];
 
     private readonly Dictionary<string, long> _gauges = new(StringComparer.Ordinal);
+    private readonly ColdFigures _cold = new();
     private readonly LastingErrors _lastingErrors = new(() => store?.Status.Reachable.Count ?? 0);
     private volatile ImmutableList<TrafficSample> _samples = [];
     private long _sampledAt = clock.GetTimestamp();
@@ -109,7 +119,7 @@ internal sealed class TrafficHistory(TimeProvider clock, IStore? store = null) :
             DiskFreeBytes = _gauges.GetValueOrDefault(DiskFree),
             MemoryBytes = Environment.WorkingSet,
         };
-        _samples = (_samples.Count < SecondsMax / IntervalSeconds ? _samples : _samples.RemoveAt(0)).Add(sample);
+        _samples = (_samples.Count < SecondsMax / IntervalSeconds ? _samples : _samples.RemoveAt(0)).Add(_cold.AddTo(sample, _gauges));
         _lastingErrors.EndInterval();
         (_sampledAt, _repaired) = (clock.GetTimestamp(), repaired);
         _gauges.Clear();
@@ -122,7 +132,7 @@ internal sealed class TrafficHistory(TimeProvider clock, IStore? store = null) :
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.Name is Reads or Writes or Divergence or Hints or Repaired or DiskFree or DiskWrites)
+            if (instrument.Name is Reads or Writes or Divergence or Hints or Repaired or DiskFree or DiskWrites || ColdFigures.Needs(instrument))
                 self.EnableMeasurementEvents(instrument);
         };
         listener.SetMeasurementEventCallback<double>((instrument, seconds, tags, _) =>

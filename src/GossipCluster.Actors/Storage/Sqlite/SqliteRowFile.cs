@@ -25,10 +25,16 @@ internal sealed class SqliteRowFile(StorageOptions options) : IRowFile, IDisposa
     private RowTable? _writer;
     private RowReaders? _readers;
     private bool _isClosed;
+    private long _roomBytes = long.MaxValue;
 
     public string FullName => Path.Combine(Path.GetFullPath(options.DataDirectory), FileName);
 
     public bool Exists => File.Exists(FullName);
+
+    /// <summary>The free space beyond the reserve, at the last measurement. Without one, there is no limit.</summary>
+    public long RoomBytes => Volatile.Read(ref _roomBytes);
+
+    private long FreeBytesMax => Math.Min(options.FreeBytesMax, new FileInfo(FullName).Length / 8);
 
     private RowTable Writer
     {
@@ -57,7 +63,12 @@ internal sealed class SqliteRowFile(StorageOptions options) : IRowFile, IDisposa
     }
 
     /// <summary>Blocks.</summary>
-    public DiskRoom MeasureRoom() => Exists ? DiskReserve.RoomOf(DiskReserve.Measure(options.DataDirectory)) : DiskRoom.Enough;
+    public DiskRoom MeasureRoom()
+    {
+        var disk = DiskReserve.Measure(options.DataDirectory);
+        Volatile.Write(ref _roomBytes, disk is var (free, total) ? Math.Max(0, free - DiskReserve.BytesOf(total)) : long.MaxValue);
+        return Exists ? DiskReserve.RoomOf(disk) : DiskRoom.Enough;
+    }
 
     /// <inheritdoc cref="RowTable.FindHighest"/>
     public long FindHighest()
@@ -113,6 +124,4 @@ internal sealed class SqliteRowFile(StorageOptions options) : IRowFile, IDisposa
 
         lock (_writing) _writer?.Dispose();
     }
-
-    private long FreeBytesMax => Math.Min(options.FreeBytesMax, new FileInfo(FullName).Length / 8);
 }

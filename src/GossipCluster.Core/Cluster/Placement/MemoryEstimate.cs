@@ -16,18 +16,28 @@ public sealed record MemoryEstimate(ImmutableArray<NodeMemory> Nodes)
     /// <summary>The members that the data fills, the fullest first.</summary>
     public IEnumerable<NodeMemory> Filled => Nodes.Where(node => node.IsFilled).OrderByDescending(node => node.PercentAfter);
 
-    /// <summary>Names the <see cref="Filled"/> members, as the end of a sentence; null if the data fits.</summary>
+    /// <summary>Names the members whose memory or disk the data fills, as the end of a sentence; null if the data fits.</summary>
     public string? Shortage
     {
         get
         {
-            var filled = Filled.ToList();
-            if (filled.Count == 0) return null;
+            var inMemory = Filled.Select(TextOf).ToList();
+            if (inMemory.Count > 0)
+                return $"the data would fill {Name(inMemory)}, and a node should stay within {FitsPercentMax} % of its memory";
 
-            var named = string.Join(", ", filled.Take(NamedMax).Select(TextOf));
-            var others = filled.Count > NamedMax ? $" and {filled.Count - NamedMax} more" : string.Empty;
-            return $"the data would fill {named}{others}, and a node should stay within {FitsPercentMax} % of its memory";
+            var onDisk = Nodes.Where(node => node.IsDiskFilled).Select(DiskTextOf).ToList();
+            return onDisk.Count > 0 ? $"the data would fill the disk of {Name(onDisk)}" : null;
         }
+    }
+
+    private static string Name(List<string> nodes) =>
+        string.Join(", ", nodes.Take(NamedMax)) + (nodes.Count > NamedMax ? $" and {nodes.Count - NamedMax} more" : string.Empty);
+
+    private static string DiskTextOf(NodeMemory node)
+    {
+        var assumption = node.IsAssumed ? ", if it has as much room as the others" : string.Empty;
+        var missingMiB = ((node.IncomingDiskBytes - node.DiskRoomBytes) >> 20) + 1;
+        return string.Create(CultureInfo.InvariantCulture, $"{node.Name} ({missingMiB} MiB are missing{assumption})");
     }
 
     private static string TextOf(NodeMemory node)
@@ -47,6 +57,15 @@ public sealed record NodeMemory(NodeName Name, long LimitBytes, long? UsedBytes,
 {
     // A node that is full for other reasons is no fuller with a two-hundredth of its memory.
     private const int NegligiblePart = 200;
+
+    /// <inheritdoc cref="MemoryReport.DiskRoomBytes"/>
+    public long? DiskRoomBytes { get; init; }
+
+    /// <summary>The space on its disk that the incoming data takes; 0 without <see cref="DiskRoomBytes"/>.</summary>
+    public long IncomingDiskBytes { get; init; }
+
+    /// <summary>True if it receives data, and has too little disk space for it.</summary>
+    public bool IsDiskFilled => IncomingDiskBytes > DiskRoomBytes;
 
     /// <summary>True for a node without a report. It is assumed to have the memory of the member with the nearest weight.</summary>
     public bool IsAssumed => UsedBytes is null;

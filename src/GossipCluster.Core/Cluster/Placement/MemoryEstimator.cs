@@ -22,6 +22,9 @@ public sealed class MemoryEstimator
     private const long TransferBuffersBytesMax = 16 << 20;
     private const long SmallTransferBytes = 1 << 20;
 
+    // A file also has half-empty pages, and old values that wait for their deletion.
+    private const double DiskBytesPerByte = 1.5;
+
     private readonly Ring _ring;
     private readonly IReadOnlyDictionary<NodeName, MemoryReport> _reports;
     private readonly Dictionary<(NodeName Node, int N, int Partition), ReplicaSize> _held = [];
@@ -74,12 +77,13 @@ public sealed class MemoryEstimator
         var count = Math.Max(1, known.Count);
         var meanBytes = known.Values.Sum(size => size.Bytes) / count;
         var meanEvictable = known.Values.Sum(size => size.EvictableBytes) / count;
+        var meanOnDisk = known.Values.Sum(size => size.DiskBytes) / count;
         for (var partition = 0; partition < partitionCount; partition++)
         {
-            var mean = new ReplicaSize(copies.Key, partition, IsComplete: false, meanBytes, meanEvictable);
+            var mean = new ReplicaSize(copies.Key, partition, IsComplete: false, meanBytes, meanEvictable) { DiskBytes = meanOnDisk };
             yield return known.TryGetValue(partition, out var size)
                 ? size
-                : byPartition[partition].Select(copy => copy.Size).Append(mean).MaxBy(part => part.Bytes);
+                : byPartition[partition].Select(copy => copy.Size).Append(mean).MaxBy(part => part.AllBytes);
         }
     }
 
@@ -88,7 +92,7 @@ public sealed class MemoryEstimator
     {
         var all = copies.ToList();
         var hasCurrent = all.Exists(copy => copy is { IsCurrent: true, Size.IsComplete: true });
-        return all.Where(copy => copy.IsCurrent || !hasCurrent).Select(copy => copy.Size).MaxBy(size => size.Bytes);
+        return all.Where(copy => copy.IsCurrent || !hasCurrent).Select(copy => copy.Size).MaxBy(size => size.AllBytes);
     }
 
     private static bool AreAllIn(ReadOnlySpan<NodeName> nodes, Dictionary<NodeName, Load> loads)
@@ -101,23 +105,32 @@ public sealed class MemoryEstimator
         return true;
     }
 
-    private long IncomingOf(NodeName node, ReplicaSize size, bool wasPrimary)
+    /// <summary>The part of a partition that a node has to receive.</summary>
+    private ReplicaSize IncomingOf(NodeName node, ReplicaSize size, bool wasPrimary)
     {
         // The last report of a node that has left shows what it has handed off since.
-        if (!_ring.Contains(node)) return size.Bytes;
-        if (!_held.TryGetValue((node, size.N, size.Partition), out var own)) return wasPrimary ? 0 : size.Bytes;
-        return wasPrimary && own.IsComplete ? 0 : Math.Max(0, size.Bytes - own.Bytes);
+        if (!_ring.Contains(node)) return size;
+        if (!_held.TryGetValue((node, size.N, size.Partition), out var own)) return wasPrimary ? default : size;
+        if (wasPrimary && own.IsComplete) return default;
+        return size with { Bytes = Math.Max(0, size.Bytes - own.Bytes), DiskBytes = Math.Max(0, size.DiskBytes - own.DiskBytes) };
     }
 
     private NodeMemory MemoryOf(RingMember member, Load load)
     {
         var own = _reports.GetValueOrDefault(member.Name);
         var report = own ?? MostAlike(member);
-        var buffers = load.IncomingBytes > SmallTransferBytes ? Math.Min(load.IncomingBytes, TransferBuffersBytesMax) : 0;
-        var all = report.FixedBytes + buffers + load.Bytes;
+        var usesDisk = report.DiskRoomBytes is not null;
+        var allIncoming = load.IncomingBytes + load.IncomingDiskBytes;
+        var buffers = allIncoming > SmallTransferBytes ? Math.Min(allIncoming, TransferBuffersBytesMax) : 0;
+        var all = report.FixedBytes + buffers + load.Bytes + (usesDisk ? 0 : load.DiskBytes);
         var needed = all - load.EvictableBytes;
         var kept = Math.Min(all, (long)(EvictsAbove * report.LimitBytes));
-        return new NodeMemory(member.Name, report.LimitBytes, own?.UsedBytes, Math.Max(needed, kept), load.IncomingBytes);
+        var incoming = usesDisk ? load.IncomingBytes : allIncoming;
+        return new NodeMemory(member.Name, report.LimitBytes, own?.UsedBytes, Math.Max(needed, kept), incoming)
+        {
+            DiskRoomBytes = report.DiskRoomBytes,
+            IncomingDiskBytes = usesDisk ? (long)(DiskBytesPerByte * allIncoming) : 0,
+        };
     }
 
     /// <summary>Operators give nodes of one size the same weight. Of several such nodes, the smallest is the safe guess.</summary>
@@ -138,11 +151,17 @@ public sealed class MemoryEstimator
 
         public long IncomingBytes { get; private set; }
 
-        public void Add(ReplicaSize size, long incomingBytes)
+        public long DiskBytes { get; private set; }
+
+        public long IncomingDiskBytes { get; private set; }
+
+        public void Add(ReplicaSize size, ReplicaSize incoming)
         {
             Bytes += size.Bytes;
             EvictableBytes += size.EvictableBytes;
-            IncomingBytes += incomingBytes;
+            DiskBytes += size.DiskBytes;
+            IncomingBytes += incoming.Bytes;
+            IncomingDiskBytes += incoming.DiskBytes;
         }
     }
 }

@@ -66,6 +66,7 @@ public sealed class ColdRows
     /// <remarks>The actions for one row run in the order of the calls.</remarks>
     internal void WhenLoaded(in KeyEntry entry, Action then)
     {
+        Counts.Waits++;
         var load = _warming.GetValueOrDefault(entry.Stub!.Value.Row) ?? Warm([entry]);
         if (load.HasEnded) then();
         else load.Then += _ => then();
@@ -74,11 +75,7 @@ public sealed class ColdRows
     /// <inheritdoc cref="KeyEntry.Value"/>
     internal ItemTree Read(Key key, Stub stub)
     {
-        if (Cached(stub) is { } cached)
-        {
-            Counts.Hits++;
-            return cached;
-        }
+        if (Cached(stub) is { } cached) return cached;
 
         Counts.Blocked++;
         Counts.Reads++;
@@ -102,12 +99,7 @@ public sealed class ColdRows
         if (RowCodec.Read(read.Bytes, stub.Row, key, names) is { } items) return items;
 
         Counts.Failed++;
-        if (read.IsLost || !read.Bytes.IsEmpty)
-        {
-            Counts.Lost++;
-            Lost?.Invoke(key, stub);
-        }
-
+        if (read.IsLost || !read.Bytes.IsEmpty) Lost?.Invoke(key, stub);
         return Rules.Unreadable;
     }
 
@@ -148,23 +140,4 @@ public sealed class ColdRows
         if (items is { } found) AddToCache(stub, found);
         return items;
     }
-}
-
-/// <summary>How a shard has got the items of cold keys, since its start.</summary>
-internal sealed class RowCounts
-{
-    /// <summary>Lookups that the cache has answered. One request makes several.</summary>
-    public long Hits { get; set; }
-
-    /// <summary>Rows that were requested from the disk.</summary>
-    public long Reads { get; set; }
-
-    /// <summary>Those of them for which the whole shard has waited.</summary>
-    public long Blocked { get; set; }
-
-    /// <summary>Those of them that were late, missing or damaged.</summary>
-    public long Failed { get; set; }
-
-    /// <summary>Those of them that were missing or damaged.</summary>
-    public long Lost { get; set; }
 }

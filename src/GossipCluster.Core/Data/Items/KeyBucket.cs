@@ -152,13 +152,15 @@ internal sealed class KeyBucket
     /// <summary>Reports each key, without an allocation.</summary>
     public void Measure(IKeySizes sizes)
     {
-        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), KeySize.Of(tree).ItemBytes);
+        foreach (var (key, tree) in _loose) sizes.Add(key.Flat, KeyTable.BytesOf(key, tree), KeySize.Of(tree).ItemBytes, Stub.Is(tree));
 
         Span<byte> room = stackalloc byte[Key.FlatBytesMax];
         for (var place = 0; place < _page.Count; place++)
         {
             if (_vacated?[place] == true) continue;
-            sizes.Add(_page.FlatAt(place, room), _page.EntryAt(place).Length + IndexBytes, _page.SizeAt(place).ItemBytes);
+
+            var size = _page.SizeAt(place);
+            sizes.Add(_page.FlatAt(place, room), _page.EntryAt(place).Length + IndexBytes, size.ItemBytes, isCold: size.OnDisk > 0);
         }
     }
 

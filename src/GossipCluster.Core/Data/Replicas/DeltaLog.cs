@@ -154,9 +154,14 @@ public sealed class DeltaLog(ReplicaTable table, int deltaBytesMax, int entriesM
     }
 
     /// <summary>Removes the oldest entries until the others take so many <see cref="HeapBytes"/>.</summary>
+    /// <remarks>Deltas keep at most half of that. A peer then gets the states of a few large keys instead of a full transfer.</remarks>
     internal void Shorten(long heapBytesMax)
     {
-        while (HeapBytes > heapBytesMax) Forget(_oldest!, isShed: true);
+        while (HeapBytes > heapBytesMax)
+        {
+            if (DeltaBytes > heapBytesMax / 2) ShedDelta();
+            else Forget(_oldest!, isShed: true);
+        }
     }
 
     /// <summary>Finds the entry of a dot and the end of its range; null if the log does not have the dot.</summary>

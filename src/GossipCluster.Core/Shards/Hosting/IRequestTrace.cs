@@ -45,6 +45,9 @@ public interface IReadTrace
     /// <summary>This node or another one has answered.</summary>
     void Answered(NodeName node, UInt128 digest, DotSet clock);
 
+    /// <summary>This node or another one gives no answer.</summary>
+    void Refused(NodeName node, RefusalReason reason);
+
     /// <summary>The read has ended.</summary>
     void End(ReadOutcome outcome);
 }

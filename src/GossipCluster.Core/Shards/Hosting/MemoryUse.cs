@@ -20,6 +20,9 @@ public readonly record struct MemoryUse(long UsedBytes, long LimitBytes)
     /// <summary>What the logs together, or one queue of a link, may keep although there are <see cref="ExcessBytes"/>.</summary>
     public long QueueBytesMin => LimitBytes / 32;
 
+    /// <summary>What the recently used values of bucket types on disk may always take.</summary>
+    public long ValueBytesMin => LimitBytes / 20;
+
     /// <summary>75 % of the limit. Above it, memory <see cref="IsShort"/>.</summary>
     public long WritableBytes => LimitBytes - (LimitBytes / 4);
 

@@ -27,6 +27,12 @@ public sealed record ShardCounts
     /// <summary>The memory of the cache of such values.</summary>
     public long RowCacheBytes { get; init; }
 
+    /// <summary>Requests for one key that the replicas have served, since the start.</summary>
+    public long KeyRequests { get; init; }
+
+    /// <summary>Those that have waited for a value on disk.</summary>
+    public long RowWaits { get; init; }
+
     /// <summary>Values that were read from the disk, since the start.</summary>
     public long RowReads { get; init; }
 

@@ -14,6 +14,9 @@ internal sealed class Audits(
     private const int StepsPerTick = 4;
     private const int RequestsMax = 64;
 
+    // An audit reads every row. On average, periodic audits take only so many reads of a node's disk.
+    private const int RowsPerSecond = 200;
+
     private readonly AuditOptions _options = shard.Options.Audit;
     private readonly Dictionary<HostedReplica, ReplicaAudit> _audits = [];
 
@@ -23,6 +26,15 @@ internal sealed class Audits(
     private int _ticks;
 
     public override bool IsBusy => _turns.Count > 0;
+
+    private TimeSpan Interval
+    {
+        get
+        {
+            var rows = shard.Count * replicas.All.Sum(hosted => (long)hosted.Replica.Durable.Keys.ColdCount);
+            return TimeSpan.FromSeconds(rows / RowsPerSecond) is var paced && paced > _options.Interval ? paced : _options.Interval;
+        }
+    }
 
     public override void AddRoutes(Routes routes)
     {
@@ -70,7 +82,7 @@ internal sealed class Audits(
         audit.Bytes += bytes;
 
         // One primary of the group starts the audit. The others start one only if it does not.
-        if (message is AuditProtocol.OpenView) audit.DueAt = shard.Now + (_options.Interval * (1.1 + (shard.Random() % 1000 / 5000.0)));
+        if (message is AuditProtocol.OpenView) audit.DueAt = shard.Now + (Interval * (1.1 + (shard.Random() % 1000 / 5000.0)));
         var effects = new List<AuditorEffect>();
         audit.Auditor.Receive(from, message, shard.Now, effects);
         Carry(hosted, effects);
@@ -111,7 +123,7 @@ internal sealed class Audits(
     {
         if (_audits.TryGetValue(hosted, out var known)) return known;
         var auditor = new Auditor(hosted.Protocol, shard.Random, _options.KeysPerStep, work.StartBackground);
-        var dueAt = shard.Now + (_options.Interval * (shard.Random() % 1000 / 1000.0));
+        var dueAt = shard.Now + (Interval * (shard.Random() % 1000 / 1000.0));
         _audits[hosted] = new ReplicaAudit(hosted.Address, auditor, dueAt);
         return _audits[hosted];
     }
@@ -121,7 +133,7 @@ internal sealed class Audits(
         var audit = AuditOf(hosted);
         invariants.Add(hosted);
         audit.Bytes = 0;
-        audit.DueAt = shard.Now + _options.Interval;
+        audit.DueAt = shard.Now + Interval;
         var effects = new List<AuditorEffect>();
         audit.Auditor.Start([.. hosted.Protocol.Watermarks.OtherPrimaries.Where(shard.Reachable.Contains)], shard.Now, effects);
         Carry(hosted, effects);

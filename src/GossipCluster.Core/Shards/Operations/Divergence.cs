@@ -16,6 +16,9 @@ public sealed record ShardEntropy(ImmutableArray<ReplicaEntropy> Replicas, Repai
 
     /// <summary>Null if every write has kept its id.</summary>
     public DroppedIdsReport? DroppedIds { get; init; }
+
+    /// <inheritdoc cref="ShardCounts.RowCacheBytes"/>
+    public long RowCacheBytes { get; init; }
 }
 
 /// <summary>
@@ -42,6 +45,7 @@ internal sealed class Divergence(
         {
             Regions = _regions.Measure(),
             DroppedIds = droppedIds.Report(shard.Now),
+            RowCacheBytes = replicas.All.FirstOrDefault()?.Replica.Durable.Cold.Cache.Bytes ?? 0,
         };
     }
 
@@ -115,6 +119,8 @@ internal sealed class Divergence(
             Bytes = replica.HeldBytes,
             KeyBytes = replica.KeyBytes,
             EvictableBytes = _evictable.BytesOf(hosted),
+            WarmBytes = shard.Options.Replica.RowFile is null ? 0 : replica.Durable.Keys.FittingBytes.Of(shard.View.DiskTypes),
+            ColdBytes = replica.Cooling.ColdBytes,
             QueuedBytes = replica.QueuedBytes,
             LogEntries = replica.Log.EntryCount,
             LogBytes = replica.Log.DeltaBytes,

@@ -27,6 +27,12 @@ public sealed record ReplicaEntropy(int N, int Partition, bool IsPrimary, bool H
     /// <inheritdoc cref="KeyBytes"/>
     public long EvictableBytes { get; init; }
 
+    /// <summary>The part of <see cref="KeyBytes"/> that can move to the disk.</summary>
+    public long WarmBytes { get; init; }
+
+    /// <summary>The size of the values that are on disk instead of in memory.</summary>
+    public long ColdBytes { get; init; }
+
     /// <summary>The memory of what waits for peers or for the disk.</summary>
     public long QueuedBytes { get; init; }
 

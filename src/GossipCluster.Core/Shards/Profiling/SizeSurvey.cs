@@ -13,6 +13,9 @@ public sealed record BucketSize(string Type, string Bucket, long Keys, long Byte
 {
     /// <summary>The part of <see cref="Bytes"/> that is derived from the keys.</summary>
     public long IndexBytes { get; init; }
+
+    /// <summary>The size of the values that are on disk instead of in memory.</summary>
+    public long ColdBytes { get; init; }
 }
 
 /// <summary>The result of a survey of some replicas.</summary>
@@ -27,6 +30,9 @@ public sealed record Sizes(IReadOnlyList<KeySize> Keys, IReadOnlyList<BucketSize
 
     /// <summary>What is near a limit, and the users with the most devices.</summary>
     public IReadOnlyList<CapacityUse> Capacities { get; init; } = [];
+
+    /// <summary>Some of the cold keys whose rows are missing or damaged, and not repaired yet.</summary>
+    public IReadOnlyList<Key> Damaged { get; init; } = [];
 }
 
 /// <summary>Finds big keys, big buckets and near limits in a walk over the names and sizes of keys.</summary>
@@ -49,6 +55,7 @@ internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
     private readonly HeavyHitters<Totals> _buckets = new(Sizes.BucketsMax);
     private readonly List<CapacityUse> _uses = [];
     private readonly Queue<Key> _large = [];
+    private readonly List<Key> _damaged = [];
     private KeyTable _table = new();
     private bool _countsKeys;
     private long _visited;
@@ -62,6 +69,7 @@ internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
         Capacities = [.. _uses.Concat(features.SelectMany(feature => feature.NearLimits))
             .GroupBy(use => use.Kind)
             .SelectMany(CapacityUse.Fullest)],
+        Damaged = _damaged,
     };
 
     /// <summary>Adds a replica. Its keys may change between slices, and it may get another table.</summary>
@@ -83,10 +91,11 @@ internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
             if (isReadable) _uses.AddRange(await new LargeKeySurvey(replica, key).Run(features, slicer));
         }
 
+        _damaged.AddRange(replica.LostRows.Find().Take(KeysMax - _damaged.Count));
         foreach (var feature in features) await feature.EndReplica(replica, countsKeys, AddIndex, slicer);
     }
 
-    void IKeySizes.Add(ReadOnlySpan<byte> flat, long heldBytes, int itemBytes)
+    void IKeySizes.Add(ReadOnlySpan<byte> flat, long heldBytes, int itemBytes, bool isCold)
     {
         var prefix = BucketPrefixOf(flat);
         var bucket = AddTo(prefix, heldBytes);
@@ -105,6 +114,12 @@ internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
         }
 
         if (_countsKeys) bucket.Keys++;
+        if (isCold)
+        {
+            bucket.ColdBytes += itemBytes;
+            return;
+        }
+
         var rank = itemBytes + flat.Length;
         if (_biggest.Count < KeysMax || (_biggest.TryPeek(out _, out var lowest) && rank > lowest)) Keep(Key.OfFlat(flat), rank);
     }
@@ -149,6 +164,9 @@ internal sealed class SizeSurvey(FeatureSurvey[] features) : IKeySizes
 
         public long IndexBytes { get; set; }
 
-        public BucketSize SizeOf(Key bucket) => new(bucket.Type, bucket.Bucket, Keys, Bytes) { IndexBytes = IndexBytes };
+        public long ColdBytes { get; set; }
+
+        public BucketSize SizeOf(Key bucket) =>
+            new(bucket.Type, bucket.Bucket, Keys, Bytes) { IndexBytes = IndexBytes, ColdBytes = ColdBytes };
     }
 }

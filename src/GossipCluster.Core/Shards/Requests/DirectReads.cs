@@ -52,6 +52,7 @@ internal sealed class DirectReads(
         var result = hosted.Protocol.Read(command.Key, (Procedure)command.Operation, context, Slicer.Unlimited).GetResult();
         if (result.Error is not null) return false;
 
+        hosted.Replica.Durable.Cold.Counts.Requests++;
         read.Trace?.End(CommandRead.Done);
         pacing.NoteAnswer(shard.Now - read.StartedAt);
         read.Client.Send(new WriteReply.Written(0, hosted.Replica.Clock, null) { Result = result.Result });

@@ -63,6 +63,7 @@ internal sealed class ReadAnswers(ShardContext shard, HostedReplicas replicas, S
             return;
         }
 
+        hosted.Replica.Durable.Cold.Counts.Requests++;
         var snapshot = hosted.Replica.SnapshotOf(question.Key);
         var isLarge = work.IsLarge(snapshot.ByteCount);
         var answer = new DigestRead(

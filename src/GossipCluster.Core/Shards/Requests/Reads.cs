@@ -112,6 +112,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
     {
         if (read.IsRefused) return;
 
+        if (input.Kind == ReadInputKind.Refused) read.Trace?.Refused(input.Node, input.Reason);
         read.Machine.Handle(input, shard.Now, _steps);
         foreach (var effect in _steps)
         {
@@ -237,6 +238,7 @@ internal sealed class Reads(ShardContext shard, HostedReplicas replicas, Converg
             return;
         }
 
+        read.Hosted.Replica.Durable.Cold.Counts.Requests++;
         var (snapshot, isBehind) = (read.Hosted.Replica.SnapshotOf(read.Key), shard.Rules.IsBehind(read.Hosted.Protocol, read.RingVersion));
         if (work.IsLarge(snapshot.ByteCount)) AnswerOwnAfterScan(read, node, snapshot, isBehind);
         else AnswerOwn(read, node, snapshot, isBehind);

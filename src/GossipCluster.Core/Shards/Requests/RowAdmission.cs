@@ -16,10 +16,12 @@ internal sealed class RowAdmission(ShardContext shard) : Admission
     public override bool Admits(KeyRequest request)
     {
         var replica = request.Hosted.Replica;
-        if (replica.Durable.Keys.ColdCount == 0) return true;
-
-        var key = replica.Durable.HomeOf(request.Key);
-        if (replica.Durable.Cold.IsReady(replica.Pending.EntryOf(key))) return true;
+        var key = replica.Durable.Keys.ColdCount == 0 ? request.Key : replica.Durable.HomeOf(request.Key);
+        if (replica.Durable.Keys.ColdCount == 0 || replica.Durable.Cold.IsReady(replica.Pending.EntryOf(key)))
+        {
+            replica.Durable.Cold.Counts.Requests++;
+            return true;
+        }
 
         if (_waitingSince.TryAdd(request, shard.Now)) replica.Durable.WhenReady(key, isReady => Release(request, isReady));
         return false;

@@ -14,8 +14,7 @@ namespace GossipCluster.Core.Shards.Upkeep;
 /// </remarks>
 internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, SlicedWork work, RowLoads loads) : ShardPart
 {
-    // Values may take this part of the heap at least, and at most. In between, they take what is free below the share.
-    private const int LeastPart = 20;
+    // Values may take at most this part of the heap. Up to there, they take what is free below the share.
     private const int MostPart = 4;
     private const double HeapShare = 0.55;
 
@@ -78,6 +77,8 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
         ColdKeys = replicas.All.Sum(hosted => (long)hosted.Replica.Durable.Keys.ColdCount),
         ColdBytes = replicas.All.Sum(hosted => hosted.Replica.Cooling.ColdBytes),
         RowCacheBytes = loads.Cache.Bytes,
+        KeyRequests = loads.Counts.Requests,
+        RowWaits = loads.Counts.Waits,
         RowReads = loads.Counts.Reads,
         RowReadsBlocking = loads.Counts.Blocked,
         RowReadsFailed = loads.Counts.Failed,
@@ -137,7 +138,7 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
         var memory = shard.Memory;
         var freeBytes = (long)(HeapShare * memory.LimitBytes) - memory.UsedBytes;
         var wanted = heldBytes + (freeBytes / shard.Count);
-        return Math.Clamp(wanted, memory.LimitBytes / LeastPart / shard.Count, memory.LimitBytes / MostPart / shard.Count);
+        return Math.Clamp(wanted, memory.ValueBytesMin / shard.Count, memory.LimitBytes / MostPart / shard.Count);
     }
 
     private long WarmBytesOf(HostedReplica hosted)

@@ -30,7 +30,9 @@ function draw(top) {
   table('slow-requests', ['Key', 'Command', 'Took', 'Time went to', 'Node', 'Client', 'Ago'], top.slow_requests, slowCells);
   table('hot-keys', ['Key', 'Rate', 'Share', 'Writes'], top.hot_keys, key => hotCells(key, top.requests));
   table('big-keys', ['Key', 'Memory'], top.big_keys, key => [size(key, top.big_keys[0])]);
-  table('big-buckets', ['Bucket', 'Keys', 'Memory'], top.buckets, bucket => [count(bucket.keys), size(bucket, top.buckets[0])]);
+  const hasCold = top.buckets.some(bucket => bucket.cold_bytes);
+  table('big-buckets', ['Bucket', 'Keys', 'Memory', ...hasCold ? ['On disk'] : []], top.buckets,
+    bucket => [count(bucket.keys), size(bucket, top.buckets[0]), ...hasCold ? [bytes(bucket.cold_bytes ?? 0)] : []]);
 }
 
 const notes = ({ silent, measuring, filtered, buckets_estimated, sizes_age_seconds }) => [

@@ -18,6 +18,10 @@ const charts = [
   ['Memory of the process', 'memory_bytes', bytes],
   ['Free disk space', 'disk_free_bytes', bytes],
 ];
+const coldCharts = [
+  ['Values on disk', 'cold_bytes', bytes],
+  ['Requests that wait for a value on disk', 'from_disk_percent', number => `${short(number)} %`],
+];
 const form = byId('range');
 
 // For each node: its samples, and how far its clock is behind the browser's.
@@ -44,7 +48,8 @@ export function show() {
   render(node, h('option', { value: '' }, 'All'), [...histories.keys()].map(name => h('option', {}, name)));
   node.value = histories.has(selected) ? selected : '';
   const chosen = [...histories].filter(([name]) => !node.value || name === node.value);
-  render('charts', charts.map(([name, field, format, stepMin]) => {
+  const hasCold = chosen.some(([, { samples }]) => samples.some(sample => sample.cold_bytes));
+  render('charts', [...charts, ...hasCold ? coldCharts : []].map(([name, field, format, stepMin]) => {
     const lines = chosen.map(([node, { samples, offset }]) => ({ node, points: samples.map(sample => [sample.at + offset, sample[field]]) }));
     const drawn = chart({ name, lines, seconds: Number(seconds.value), gap: 2.5 * sampleSeconds, format, stepMin });
     return h('section', {}, h('h2', {}, name), drawn);

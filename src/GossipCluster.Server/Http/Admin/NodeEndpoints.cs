@@ -143,7 +143,14 @@ internal static class NodeEndpoints
             facts.FormsAlone,
             facts.SeedCount,
             Starts = facts.Starts.Select(Answer.Time),
-            Disk = new { Folder = facts.DataFolder, Trouble = status.DiskTrouble, FreeBytes = facts.Disk?.Free, TotalBytes = facts.Disk?.Total },
+            Disk = new
+            {
+                Folder = facts.DataFolder,
+                Trouble = status.DiskTrouble,
+                FreeBytes = facts.Disk?.Free,
+                TotalBytes = facts.Disk?.Total,
+                TakesValues = facts.DiskTakesValues,
+            },
             LogShortenedAt = facts.LogShortenedAt is { } shortened ? Answer.Time(shortened) : null,
             facts.MemoryPercent,
             Open = facts.IsOpen,

@@ -30,6 +30,9 @@ internal sealed record SelfFacts(string ClusterName, ulong? ClusterId, string Se
     /// <summary>Free and total bytes of the file system with the data; null if unknown.</summary>
     public (long Free, long Total)? Disk { get; init; }
 
+    /// <summary>False if it keeps all values in memory, whatever their bucket types say.</summary>
+    public bool DiskTakesValues { get; init; } = true;
+
     /// <summary>How much of its memory is in use, 0 to 100.</summary>
     public int MemoryPercent { get; init; }
 

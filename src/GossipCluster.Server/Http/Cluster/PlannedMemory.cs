@@ -13,7 +13,8 @@ internal sealed record PlannedMemory(bool Fits, string? Warning, PlannedNodeMemo
     public static PlannedMemory? Of(MemoryEstimate estimate)
     {
         if (estimate.Nodes.IsEmpty) return null;
-        var warning = estimate.Shortage is { } shortage ? $"There is too little memory: {shortage}. A full node refuses writes." : null;
+        var what = estimate.Filled.Any() ? "memory" : "disk space";
+        var warning = estimate.Shortage is { } shortage ? $"There is too little {what}: {shortage}. A full node refuses writes." : null;
         return new PlannedMemory(warning is null, warning, [.. estimate.Nodes.Select(PlannedNodeMemory.Of)]);
     }
 
@@ -37,10 +38,22 @@ internal sealed record PlannedMemory(bool Fits, string? Warning, PlannedNodeMemo
 internal sealed record PlannedNodeMemory(
     string Name, long LimitBytes, long? UsedBytes, long AfterBytes, long AfterPercent, long IncomingBytes, bool Assumed, bool Filled)
 {
+    /// <summary>Null unless the member keeps values on disk.</summary>
+    public PlannedDisk? Disk { get; init; }
+
     public static PlannedNodeMemory Of(NodeMemory node) => new(
         node.Name.Text, node.LimitBytes, node.UsedBytes, node.AfterBytes, node.PercentAfter, node.IncomingBytes, node.IsAssumed,
-        node.IsFilled);
+        node.IsFilled)
+    {
+        Disk = node.DiskRoomBytes is { } room ? new PlannedDisk(room, node.IncomingDiskBytes, node.IsDiskFilled) : null,
+    };
 }
+
+/// <summary>The disk of one member in a <see cref="PlannedMemory"/>.</summary>
+/// <param name="RoomBytes">The free space beyond its reserve.</param>
+/// <param name="IncomingBytes">The space that the incoming data takes.</param>
+/// <param name="Filled">True if that is more.</param>
+internal sealed record PlannedDisk(long RoomBytes, long IncomingBytes, bool Filled);
 
 /// <summary>A member for whose data the others have too little memory.</summary>
 /// <param name="Node">The member.</param>

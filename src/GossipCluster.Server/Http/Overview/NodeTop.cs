@@ -18,7 +18,7 @@ namespace GossipCluster.Node.Http.Overview;
 /// <summary>This node's part of <c>/cluster/top</c>. Names that the caller may not read never leave this class.</summary>
 internal sealed class NodeTop(
     ICluster cluster, RequestProfile profile, DiskPace disk, TimeProvider clock, ScanLog scans, StoreSizes? sizes = null,
-    INodeCapacities? own = null)
+    INodeCapacities? own = null, TrafficHistory? history = null)
 {
     /// <summary>The lists are neither sorted nor cut: see <see cref="TopMerge"/>.</summary>
     public async Task<TopReport> ReadAsync(Caller caller, bool withSizes, CancellationToken cancel)
@@ -37,6 +37,8 @@ internal sealed class NodeTop(
             SlowMs = threshold == TimeSpan.MaxValue ? null : threshold.TotalMilliseconds,
             SlowRequests = [.. SlowRequests(caller, self, state.Ring)],
             Disks = caller.May(Access.Observe) && disk.MeanWriteMs is { } ms ? [new DiskTime(self, Math.Round(ms, 1))] : [],
+            Cold = caller.May(Access.Observe) ? [.. Cold(self)] : [],
+            Damaged = [.. Damaged(caller, self, shards)],
             HotKeys = [.. HotKeys(caller, traffic, state.Ring)],
             BigKeys = [.. BigKeys(caller, shards, state.Ring)],
             Buckets = [.. Buckets(caller, shards)],
@@ -65,6 +67,17 @@ internal sealed class NodeTop(
             };
     }
 
+    private IEnumerable<ColdValues> Cold(string self) =>
+        from last in history?.Last(TrafficHistory.IntervalSeconds) ?? []
+        where last.ColdBytes is not null
+        select new ColdValues(self, last.ColdBytes ?? 0, last.DiskFreeBytes, last.FromDiskPercent, last.ColdReadsFailed ?? 0);
+
+    private static IEnumerable<DamagedValue> Damaged(Caller caller, string self, IReadOnlyList<Sizes> shards) =>
+        from key in shards.SelectMany(shard => shard.Damaged)
+        let mayRead = MayRead(caller, key)
+        where mayRead || caller.May(Access.Observe)
+        select mayRead ? new DamagedValue(self, key.Type, key.Bucket, key.Name) : new DamagedValue(self);
+
     private static IEnumerable<HotKey> HotKeys(Caller caller, RecentTraffic traffic, Ring ring) =>
         from used in traffic.Keys
         let key = used.Key
@@ -81,7 +94,7 @@ internal sealed class NodeTop(
     private static IEnumerable<BigBucket> Buckets(Caller caller, IReadOnlyList<Sizes> shards) =>
         from size in shards.SelectMany(shard => shard.Buckets)
         where caller.MaySee(size.Type, size.Bucket)
-        select new BigBucket(size.Type, size.Bucket, size.Keys, size.Bytes) { IndexBytes = size.IndexBytes };
+        select new BigBucket(size.Type, size.Bucket, size.Keys, size.Bytes) { IndexBytes = size.IndexBytes, ColdBytes = size.ColdBytes };
 
     /// <summary>A token that observes learns of every limit that is near, so that its doctor misses none.</summary>
     private IEnumerable<NearLimit> NearLimits(Caller caller, string self, IReadOnlyList<Sizes> shards)

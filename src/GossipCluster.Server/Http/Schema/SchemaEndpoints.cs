@@ -41,6 +41,7 @@ internal sealed class SchemaEndpoints(
         {
             type.Name, Datatype = TypeJson.Of(type.DataType).Name, NVal = type.N, type.Properties.Retired,
             Regions = type.Properties.WaitsForRegions ? "all" : null,
+            Storage = type.Properties.IsOnDisk ? "disk" : null,
         }),
     });
 
