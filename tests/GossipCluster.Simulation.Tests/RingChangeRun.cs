@@ -30,6 +30,7 @@ internal sealed class RingChangeRun
         {
             FirstMembers = _random.Next(3, 6),
             Loss = 0,
+            Cools = seed % 2 == 1 && mutant == Mutant.None,
             DelayMax = Pick([2, 10, 50]),
             HedgeDelay = TimeSpan.FromMilliseconds(Pick([15, 50])),
         });

@@ -63,6 +63,18 @@ public sealed class SchemaValueTests
     }
 
     [Fact]
+    public void A_type_on_disk_has_the_fields_of_one_with_a_budget()
+    {
+        var inMemory = BucketType.RedisAtomic with { Properties = BucketType.RedisAtomic.Properties with { ScanBudget = 300 } };
+        var type = inMemory with { Properties = inMemory.Properties with { IsOnDisk = true } };
+
+        var value = SchemaValue.Of(type);
+
+        Assert.Equal($"0C{Convert.ToHexString(SchemaValue.Of(inMemory))[2..]}", Convert.ToHexString(value));
+        Assert.Equal(type, SchemaValue.ReadType(type.Name, value));
+    }
+
+    [Fact]
     public void A_budget_of_scans_follows_the_indexes()
     {
         var indexed = BucketType.RedisAtomic with { Properties = BucketType.RedisAtomic.Properties with { Indexes = new(["$key"]) } };

@@ -49,6 +49,12 @@ public sealed class CheckTests
         {
             Top = new() { Nodes = ["n1"], Scans = [new("documents", "desk", "where /state", "/state", Documents: 30, Budget: 100)] },
         })),
+        ("value-damaged", snapshot => Change(snapshot, "n1", node => node with { Top = new() { Damaged = [new("n1", "a", "b", "k")] } })),
+        ("disk-reads-fail", snapshot => Change(snapshot, "n1", node => node with { Top = new() { Cold = [new("n1", 900, 100, 50, 3)] } })),
+        ("storage-ignored", snapshot => Self(
+            snapshot with { Types = [.. snapshot.Types, new TypeAnswer("archive") { Storage = "disk" }] },
+            "n2",
+            self => self with { Disk = self.Disk with { TakesValues = false } })),
         ("node-silent", snapshot => Change(snapshot, "n3", node => node with { Self = null, Peers = [], Replicas = null, Error = "Connection refused" })),
         ("link-down", snapshot => Change(snapshot, "n1", node => node with { Peers = [new("n2"), new("n3", false)] })),
         ("token-refused", snapshot => Change(Away(snapshot, "n3", isHanging: false), "n3", node => node with { RefusesToken = true })),

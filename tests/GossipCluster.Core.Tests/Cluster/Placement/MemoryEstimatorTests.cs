@@ -135,6 +135,23 @@ public sealed class MemoryEstimatorTests
         Assert.All(estimate.Nodes, node => Assert.Equal(60, node.PercentAfter));
     }
 
+    [Theory]
+    [InlineData(100_000L, null)]
+    [InlineData(1_000L, "the data would fill the disk of n1")]
+    [InlineData(null, "the data would fill n1")]
+    public void Values_on_disk_need_room_there_or_else_memory(long? roomOfFirst, string? shortage)
+    {
+        var reports = ReportsOf(Four, (_, _) => 10, 3).ToDictionary(report => report.Key, report => report.Value with
+        {
+            DiskRoomBytes = report.Key == Node(1) ? roomOfFirst : 100_000,
+            Replicas = [.. report.Value.Replicas.Select(size => size with { DiskBytes = 5_000 })],
+        });
+
+        var estimate = new MemoryEstimator(Four, reports, _ => true).After(Four.Without(Node(4)));
+
+        Assert.Equal(shortage, estimate.Shortage?.Split(" (")[0]);
+    }
+
     [Fact]
     public void Without_reports_there_is_no_estimate() =>
         Assert.Empty(new MemoryEstimator(Four, new Dictionary<NodeName, MemoryReport>(), _ => true).After(Four).Nodes);

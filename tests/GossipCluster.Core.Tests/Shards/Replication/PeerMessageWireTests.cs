@@ -1,5 +1,6 @@
 using CsCheck;
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Tests.Data.Replicas;
 using GossipCluster.Core.Wire;
@@ -30,6 +31,7 @@ public sealed class PeerMessageWireTests
         new PeerMessage.StampReply(7, Stamp, new UInt128(1, 2), 1_700_000_000_000),
         new PeerMessage.Know(Stamp with { RingVersion = 0 }),
         new PeerMessage.Repair(Records[^1]),
+        new PeerMessage.RowRequest(Key.Of("archive", "b", "k"), Stamp.Clock),
     ];
 
     [Fact]

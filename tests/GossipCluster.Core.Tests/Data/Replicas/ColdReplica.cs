@@ -1,0 +1,46 @@
+using System.Buffers.Binary;
+using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
+using Record = GossipCluster.Core.Data.Items.Record;
+
+namespace GossipCluster.Core.Tests.Data.Replicas;
+
+/// <summary>A replica with its file of rows and its last snapshot.</summary>
+internal sealed class ColdReplica : IRowFile
+{
+    private long _set;
+
+    public ColdReplica() => Replica = TestReplicas.New(0, new ReplicaOptions { RowFile = this });
+
+    public Replica Replica { get; private set; }
+
+    public Dictionary<long, byte[]> Rows { get; } = [];
+
+    public int ReadCount { get; private set; }
+
+    public RowRead Read(long number)
+    {
+        ReadCount++;
+        return Rows.TryGetValue(number, out var bytes) ? new RowRead(bytes) : new RowRead(default, IsLost: true);
+    }
+
+    /// <summary>Writes a snapshot, cools the chosen keys, and deletes all other rows. Returns the records for a start.</summary>
+    public List<Record> Cool(Func<Key, bool> isChosen)
+    {
+        var rows = new SnapshotRows(Replica.Cooling, ++_set, isChosen);
+        var records = Replica.Snapshots.InSlices(10_000, rows).OfType<Record>().ToList();
+        foreach (var row in records.Where(record => record.Kind == RecordKind.Row))
+            Rows.Add(BinaryPrimitives.ReadInt64LittleEndian(row.Bytes.Span), row.Bytes[sizeof(long)..].ToArray());
+
+        while (rows.Written.Count > 0) Assert.True(Replica.Cooling.TryCoolSome(rows));
+        foreach (var number in Rows.Keys.Except(rows.Needed).ToList()) Rows.Remove(number);
+        Replica.Durable.Cold.Cache.Trim(0);
+        return records.FindAll(record => record.Kind != RecordKind.Row);
+    }
+
+    public void Start(List<Record> snapshot)
+    {
+        Replica = TestReplicas.New(0, new ReplicaOptions { RowFile = this });
+        TestReplicas.Feed(Replica, snapshot);
+    }
+}
