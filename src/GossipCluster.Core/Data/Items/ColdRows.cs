@@ -99,7 +99,12 @@ public sealed class ColdRows
         if (RowCodec.Read(read.Bytes, stub.Row, key, names) is { } items) return items;
 
         Counts.Failed++;
-        if (read.IsLost || !read.Bytes.IsEmpty) Lost?.Invoke(key, stub);
+        if (read.IsLost || !read.Bytes.IsEmpty)
+        {
+            Counts.Lost++;
+            Lost?.Invoke(key, stub);
+        }
+
         return Rules.Unreadable;
     }
 

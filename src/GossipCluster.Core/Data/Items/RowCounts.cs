@@ -17,4 +17,7 @@ internal sealed class RowCounts
 
     /// <summary>Those of them that were late, missing or damaged.</summary>
     public long Failed { get; set; }
+
+    /// <summary>Those of them that were missing or damaged.</summary>
+    public long Lost { get; set; }
 }
