@@ -55,6 +55,7 @@
 - name: Operate
   items:
     - href: operate/production.md
+    - href: operate/values-on-disk.md
     - href: operate/kubernetes.md
     - href: operate/security.md
     - href: operate/operating.md

@@ -33,7 +33,7 @@ internal static class Pauses
     {
         var (source, empty) = (New("a"), New("b"));
         for (var i = 0; i < keys; i++) Write(source, DataType.Counter, Key.Of("counters", "b", Invariant($"key-{i}")), new Operation.Increment(1), Slicer.Unlimited).GetResult();
-        Measure(output, "listing", slicer => source.FindKeys([], key => _ = key.Name, () => true, slicer));
+        Measure(output, "listing", async slicer => await source.FindKeys([], key => _ = key.Name, () => true, slicer));
         Measure(output, "snapshot, with a full log", slicer => Steps(source.Snapshots.InSlices(PartBytes), slicer));
         Measure(output, "start of a backup", async slicer =>
             await source.Snapshots.FreezeVisible(1, Enumerable.Range(0, MerkleTree.LeafCount).ToHashSet(), slicer));

@@ -19,7 +19,11 @@ public sealed class SnapshotWriterTests
     private readonly Store _store = new();
     private readonly SnapshotWriter _snapshots;
 
-    public SnapshotWriterTests() => _snapshots = new SnapshotWriter(_store, Options, ActorRefs.Nobody, NoLogger.Instance);
+    public SnapshotWriterTests()
+    {
+        var sweeps = new RowSweeps(file: null, ActorRefs.Nobody, NoLogger.Instance);
+        _snapshots = new SnapshotWriter(_store, rowFile: null, sweeps, Options, ActorRefs.Nobody, NoLogger.Instance);
+    }
 
     [Fact]
     public void The_replica_that_needs_the_oldest_part_of_the_log_comes_first()

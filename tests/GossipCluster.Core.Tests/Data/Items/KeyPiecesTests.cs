@@ -161,7 +161,9 @@ public sealed class KeyPiecesTests
     [Fact]
     public void The_form_of_a_chunk_that_skips_places_does_not_change()
     {
-        var chunk = New(0).Freeze(transfer: 7).ContinueAt(300);
+        var durable = New(0).Durable;
+
+        var chunk = new StoredKeys(durable, durable.Table, transfer: 7, []) { IsOwnState = false }.ContinueAt(300);
 
         Assert.Equal("02" + "0700000000000000" + "00" + "AC02" + "00" + "00", Convert.ToHexString(chunk.Bytes.Span));
     }

@@ -48,7 +48,7 @@ public sealed class KeyTableTests
         for (var i = 0; i < 3_000; i++) ChangeAtRandom(table, model, random);
 
         Assert.Equal(before.Count, frozen.Sum(part => part.Count));
-        AssertSame(before, frozen.SelectMany(part => part));
+        AssertSame(before, frozen.SelectMany(part => part.Entries(cold: null)));
         AssertSame(model, table);
     }, times: 10);
 
@@ -116,7 +116,7 @@ public sealed class KeyTableTests
         foreach (var key in isByTable ? KeysOf(source) : Enumerable.Range(0, 50_000).Select(Named)) table.Load(key, Tree);
         table.EndLoad();
 
-        AssertSame(source.ToDictionary(), table);
+        AssertSame(source.ToDictionary(entry => entry.Key, entry => entry.Value), table);
         Assert.Equal(source.UnpackedBytes, table.UnpackedBytes);
         Assert.InRange(KeysOf(table).Count(key => table.PackedBytesOf(key) is null), 0, table.Count / 8);
     }
@@ -195,9 +195,9 @@ public sealed class KeyTableTests
         table.Put(key, Tree);
     }
 
-    private static void AssertSame(Dictionary<Key, ItemTree> expected, IEnumerable<KeyValuePair<Key, ItemTree>> entries)
+    private static void AssertSame(Dictionary<Key, ItemTree> expected, IEnumerable<KeyEntry> entries)
     {
-        var actual = entries.ToDictionary();
+        var actual = entries.ToDictionary(entry => entry.Key, entry => entry.Value);
         Assert.Equal(expected.Count, actual.Count);
         Assert.All(expected, entry => Assert.True(((byte[])entry.Value.Root!).SequenceEqual((byte[])actual[entry.Key].Root!)));
     }

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
-using Record = GossipCluster.Core.Data.Items.Record;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
 
