@@ -24,7 +24,10 @@ internal sealed class Cooling(PendingChanges pending, CleanupQueues queues, Inco
     public Stub? StubOf(KeyEntry entry, long row, ReplicaTable names)
     {
         var (key, items) = entry;
-        if (key.IsHidden || items.Type == DataType.Limit || items.AnyAt([items.RootByte, ItemPath.Alias])) return null;
+        if (key.IsHidden || items.AnyAt([items.RootByte, ItemPath.Alias])) return null;
+
+        // Nodes hand out the rights of such a key outside any request, and cannot wait for a disk then.
+        if (TypeDefinition.Of(items.Type).Policy.NeedsCensus) return null;
 
         var found = new CleanupQueues();
         foreach (ref readonly var item in items) found.NoteItem(key, item.Path, item.Payload, item.ByteCount);

@@ -17,13 +17,9 @@ public sealed class SnapshotWriterTests
     private static readonly ReplicaAddress Old = new(3, 1);
     private static readonly ReplicaAddress New = new(3, 2);
     private readonly Store _store = new();
-    private readonly SnapshotWriter _snapshots;
+    private SnapshotWriter _snapshots;
 
-    public SnapshotWriterTests()
-    {
-        var sweeps = new RowSweeps(file: null, ActorRefs.Nobody, NoLogger.Instance);
-        _snapshots = new SnapshotWriter(_store, rowFile: null, sweeps, Options, ActorRefs.Nobody, NoLogger.Instance);
-    }
+    public SnapshotWriterTests() => _snapshots = WriterWith(Options);
 
     [Fact]
     public void The_replica_that_needs_the_oldest_part_of_the_log_comes_first()
@@ -74,22 +70,46 @@ public sealed class SnapshotWriterTests
     {
         var compaction = new Batch(1, new Batch.Contents());
         compaction.AddAlone(new(RecordKind.IdCompaction, default), () => { });
+        _snapshots = WriterWith(Options with { TailBytesMax = 16 << 20 });
         _snapshots.Register(shard: 0, shardCount: 1, ActorRefs.Nobody);
         Log(1, Old, 1 << 10);
         _snapshots.NoteLogged(new StagedBatch(New, compaction), position: 2, ActorRefs.Nobody);
         Assert.Null(DueAt(minute: 0));
         Assert.Null(DueAt(minute: 60));
 
-        Log(3, Old, 4 << 10);
+        Log(3, Old, 4 << 20);
         Assert.Null(DueAt(minute: 60));
-        Assert.Equal(New, DueAt(minute: 75));
+        Assert.Equal(New, DueWhileBusyAt(minute: 75));
         Complete(chunkCount: 1, position: 1);
         CleanUp();
-        Assert.Equal(New, DueAt(minute: 75));
+        Assert.Equal(New, DueWhileBusyAt(minute: 75));
 
         Complete(chunkCount: 1, position: 3);
         CleanUp();
-        Assert.Null(DueAt(minute: 120));
+        Assert.Null(DueWhileBusyAt(minute: 120));
+    }
+
+    [Fact]
+    public void A_calm_node_keeps_a_shorter_log()
+    {
+        _snapshots = WriterWith(Options with { TailBytesMax = 16 << 20 });
+        Log(1, Old, 2 << 20);
+
+        Assert.Null(DueAt(minute: 1));
+        Assert.Null(DueWhileBusyAt(minute: 2));
+        Assert.Equal(Old, DueAt(minute: 3));
+    }
+
+    private SnapshotWriter WriterWith(StorageOptions options)
+    {
+        var sweeps = new RowSweeps(file: null, ActorRefs.Nobody, NoLogger.Instance);
+        return new SnapshotWriter(_store, rowFile: null, sweeps, options, ActorRefs.Nobody, NoLogger.Instance);
+    }
+
+    private ReplicaAddress? DueWhileBusyAt(int minute)
+    {
+        Log(_snapshots.Tail.Last + 1, Old, 100 << 10);
+        return DueAt(minute);
     }
 
     private ReplicaAddress? DueAt(int minute)

@@ -21,7 +21,8 @@ public sealed class CoolingTests
             for (var step = 0; step < 150; step++)
             {
                 var key = Name(random.Next(KeyCount));
-                Operation operation = random.Next(5) == 0 ? Operation.Delete.Instance : Operation.AddToSet(Text(random.Next(4)));
+                var deletes = random.Next(5) == 0 && warm.Has(key);
+                Operation operation = deletes ? Operation.Delete.Instance : Operation.AddToSet(Text(random.Next(4)));
                 foreach (var replica in (Replica[])[cold.Replica, warm]) replica.Write(DataType.Set, key, operation);
                 if (random.Next(10) == 0) cold.Cool(_ => random.Next(3) > 0);
                 if (random.Next(30) == 0) cold.Start(cold.Cool(_ => random.Next(3) > 0));

@@ -54,8 +54,24 @@ public sealed class WireFormTests
         "audit repair",
         "01020161001000000000000001620110000000000000"
         + "08047365747301626b05020200000100020200010100030202610002000302026301030003020264000400")]
+    [InlineData("names", "0102016100100000000000000162011000000000000000")]
+    [InlineData(
+        "page",
+        "01010000000000000001000008000060112e0080c8c101000008047365747301626b2100020200000100020200010100030202610002000302026301"
+        + "030003020264000400000008046d61707301626d85010002070000060006070301016601000701090607030201660000080007070302016602650009"
+        + "0006070303016600000a000707030301660267000b0006070304016601000c06d00f7465787406070305016600000d0006070305016601000e000607"
+        + "0306016601000f0400a226010507030700000010000b070307000305036f666600001100010000")]
+    [InlineData(
+        "page with a stub",
+        "010100000000000000010000040000601131000008047365747301626b240000000201110100000000000100000000ffffffffffff000000000000c1"
+        + "df6d85d307d7c3010000")]
     [InlineData("batch", "01010626020108047365747301626b020161001000000000000001000401620110000000000000010002")]
     public void Golden_bytes(string form, string hex) => Assert.Equal(hex, Show.Hex(Forms()[form]));
+
+    [Fact]
+    public void The_binary_form_of_a_row_does_not_change() => Assert.Equal(
+        $"0108047365747301626b01016100100000000000000202020000010086020202{string.Concat(Enumerable.Repeat("78", 260))}000200f35acbde1b460d8a",
+        Show.Hex(Forms()["row"]));
 
     [Fact(DisplayName = "Dropped hints of version 1, with one key, can still be read")]
     public void Dropped_hints_of_version_1_can_be_read()
@@ -111,7 +127,7 @@ public sealed class WireFormTests
 
     [Theory(DisplayName = "An unknown kind of record is refused")]
     [InlineData(0)]
-    [InlineData(15)]
+    [InlineData(20)]
     [InlineData(255)]
     public void Unknown_kinds_are_refused(byte kind)
     {
@@ -165,6 +181,10 @@ public sealed class WireFormTests
     {
         var sample = Sample();
         var snapshot = sample.Snapshot(10_000).ToList();
+        var transfer = TestReplicas.Everything(sample, transfer: 1);
+        var cold = new ColdReplica();
+        cold.Replica.Write(DataType.Set, Set, Operation.AddToSet(new string('x', 260)));
+        var withStub = cold.Cool(_ => true);
 
         // The parts are so small that each has only one delta.
         var deltas = new List<Record>();
@@ -185,17 +205,23 @@ public sealed class WireFormTests
             ["delta of a map"] = deltas[2].Bytes.ToArray(),
             ["delta over a gap"] = gap.Write(DataType.Set, Set, Operation.AddToSet("y"))!.Bytes.ToArray(),
             ["key states"] = sample.RepairOf(Set, DotSet.Of(TestReplicas.Id(1), 1, 1))!.Value.Bytes.ToArray(),
-            ["transfer chunk"] = snapshot[2].Bytes.ToArray(),
-            ["transfer end"] = snapshot[3].Bytes.ToArray(),
-            ["emptied"] = snapshot[1].Bytes.ToArray(),
-            ["identity"] = snapshot[0].Bytes.ToArray(),
-            ["log state"] = snapshot[4].Bytes.ToArray(),
+            ["transfer chunk"] = transfer[0].Bytes.ToArray(),
+            ["transfer end"] = transfer[1].Bytes.ToArray(),
+            ["emptied"] = InSnapshot(RecordKind.Emptied),
+            ["identity"] = InSnapshot(RecordKind.Identity),
+            ["log state"] = InSnapshot(RecordKind.LogState),
+            ["names"] = InSnapshot(RecordKind.Names),
+            ["page"] = InSnapshot(RecordKind.Page),
+            ["row"] = cold.Rows.Values.Single(),
+            ["page with a stub"] = withStub.Single(record => record.Kind == RecordKind.Page).Bytes.ToArray(),
             ["hints dropped"] = batch.Records[0].Bytes.ToArray(),
             ["joined delta"] = sample.Missing(DotSet.Empty, 10_000).Records[0].Bytes.ToArray(),
             ["joined increments"] = counter.Missing(DotSet.Empty, 10_000).Records[0].Bytes.ToArray(),
             ["audit repair"] = repair.Bytes.ToArray(),
             ["batch"] = writer.ToArray(),
         };
+
+        byte[] InSnapshot(RecordKind kind) => snapshot.Single(record => record.Kind == kind).Bytes.ToArray();
     }
 
     /// <summary>A replica with a set that two replicas wrote, and a map with one field of each type. Its share has no chain.</summary>
