@@ -81,7 +81,11 @@ internal sealed class Archive(int ticketBytes = 16_000, bool isAtomic = false)
     /// <inheritdoc cref="PutAsync"/>
     public Task DeleteAsync(IReadOnlyList<ClusterNode> nodes, IEnumerable<int> tickets) => ForEachAsync(tickets, async ticket =>
     {
-        await nodes[ticket % nodes.Count].ChangeAsync(HttpMethod.Delete, PathOf(ticket), json: null);
+        var node = nodes[ticket % nodes.Count];
+        Assert.Equal(200, (await node.GetAsync(PathOf(ticket))).Status);
+
+        // A repeated delete finds nothing if its first attempt has had an effect.
+        Assert.Contains((await node.DeleteAsync(PathOf(ticket))).Status, (int[])[204, 404]);
         _versions[ticket] = Deleted;
     });
 

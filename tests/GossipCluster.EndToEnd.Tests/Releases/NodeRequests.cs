@@ -20,6 +20,10 @@ internal static class NodeRequests
     public static Task<NodeReply> PutAsync(this ClusterNode node, string path, string json) =>
         SendAsync(node, HttpMethod.Put, path, json, node.Token, id: null);
 
+    /// <summary>Sends a delete that may be refused.</summary>
+    public static Task<NodeReply> DeleteAsync(this ClusterNode node, string path) =>
+        SendAsync(node, HttpMethod.Delete, path, json: null, node.Token, id: null);
+
     /// <summary>Sends a request that must succeed, and returns the body of the answer.</summary>
     public static async Task<string> ChangeAsync(this ClusterNode node, HttpMethod method, string path, string? json, Guid? id = null)
     {
