@@ -119,11 +119,12 @@ internal sealed partial class SimNode : IShardEffects
         if (Mutant == Mutant.SupersededForgotten) message = BrokenRecords.In(message, protocol.Replica);
         if (Mutant is Mutant.JoinedWithoutSuperseded or Mutant.JoinedWithoutEvents or Mutant.JoinedWithoutPlaces) message = BrokenJoins.In(message, Mutant, world.Oracles[partition]);
         var isIdleFallback = !protocol.IsPrimary && !protocol.Replica.HasPending;
+        var replacesRow = message is PeerMessage.Repair repair && protocol.Replica.LostRows.RepairFrom(repair.KeyState) is not null;
         IsReceivingRepair = message is PeerMessage.Repair;
         Do(shard => shard.Receive(from, AddressOf(partition), message, bytes));
         IsReceivingRepair = false;
         Check.That(
-            !(isIdleFallback && message is PeerMessage.Repair && protocol.Replica.HasPending),
+            !(isIdleFallback && message is PeerMessage.Repair && !replacesRow && protocol.Replica.HasPending),
             $"{Name} is a fallback but receives read repair");
     }
 
