@@ -48,10 +48,10 @@ internal sealed class Cooling(PendingChanges pending, CleanupQueues queues, Inco
     }
 
     /// <summary>Replaces some keys of a complete snapshot by their stubs, unless they have changed since. One slice of work.</summary>
-    /// <returns>False if it must wait: a rewrite has copied keys, and counts them in the hash tree.</returns>
+    /// <returns>False if it must wait, because paused work relies on which keys are in memory.</returns>
     public bool TryCoolSome(SnapshotRows rows)
     {
-        if (pending.IsRewriting) return false;
+        if (pending.IsRewriting || pending.IsHolding) return false;
 
         for (var bytes = 0L; bytes < _durable.Options.LargeKeyBytes && rows.Written.TryDequeue(out var written);)
         {

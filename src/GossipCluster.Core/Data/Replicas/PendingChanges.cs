@@ -9,6 +9,7 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>What is staged on top of the durable state: the batch being gathered, and the batches on their way to the disk.</summary>
 public sealed class PendingChanges(DurableState durable, ReplicaId self)
 {
+    private readonly Dictionary<Key, ItemTree> _held = [];
     private readonly List<Batch> _inFlight = [];
     private Batch? _committed;
     private Batch.Contents? _spare;
@@ -30,6 +31,9 @@ public sealed class PendingChanges(DurableState durable, ReplicaId self)
 
     /// <summary>True while the replica is rebuilt from its disk. Whatever is staged then is committed, or the replica is dropped.</summary>
     internal bool IsReplaying { get; set; }
+
+    /// <summary>True from <see cref="Hold"/> to <see cref="Release"/>. No key cools meanwhile.</summary>
+    internal bool IsHolding { get; private set; }
 
     /// <summary>The size of all cold keys that <see cref="Load"/> was asked for.</summary>
     internal long LoadedBytes { get; private set; }
@@ -76,11 +80,25 @@ public sealed class PendingChanges(DurableState durable, ReplicaId self)
         return durable.EntryOf(key);
     }
 
+    /// <summary>Returns the place for the items of cold keys that <see cref="Load"/> must find without the disk.</summary>
+    internal Dictionary<Key, ItemTree> Hold()
+    {
+        IsHolding = true;
+        return _held;
+    }
+
+    internal void Release()
+    {
+        IsHolding = false;
+        _held.Clear();
+    }
+
     /// <summary>Like <see cref="TreeOf"/>, but pauses for a cold key. Null if the disk has failed.</summary>
     internal Sliced<ItemTree?> Load(Key key, Slicer slicer)
     {
         var entry = EntryOf(key);
         LoadedBytes += entry.Stub?.ItemBytes ?? 0;
+        if (entry.IsCold && _held.TryGetValue(key, out var held)) return (ItemTree?)held;
         return durable.Cold.Load(entry, slicer);
     }
 
@@ -167,6 +185,7 @@ public sealed class PendingChanges(DurableState durable, ReplicaId self)
 
     internal void Abort()
     {
+        Release();
         _inFlight.Clear();
         (Gathering, IsRewriting) = (new Batch(Gathering.Number + 1, new Batch.Contents()), false);
         FollowDurable();

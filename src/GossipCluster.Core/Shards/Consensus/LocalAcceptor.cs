@@ -88,7 +88,7 @@ internal sealed class LocalAcceptor(ConsensusParts parts, HostedReplica hosted, 
                     break;
 
                 case AcceptorEffect.Join join:
-                    var staging = Commit.StageFromPeer(join.Request.Ballot.Slot?.Records ?? [], join.HasBasis);
+                    var staging = Commit.StageTogether(join.Request.Ballot.Slot?.Records ?? [], join.HasBasis);
                     Commit.Then(staging, staged => Carry(from, _acceptor.Joined(join, staged.IsAccepted, Role)));
                     break;
 

@@ -115,26 +115,30 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     /// a second attempt or a sync brings everything. A fallback cannot, because it lacks even what all primaries have.
     /// </param>
     /// <param name="thawedBytesMax">It takes no more records once cold keys of this size have come into memory.</param>
-    public async Sliced<(bool IsNew, bool IsAccepted)> StageFromPeer(
-        IReadOnlyList<Record> records, bool hasPast = true, long thawedBytesMax = long.MaxValue)
+    public Sliced<(bool IsNew, bool IsAccepted)> StageFromPeer(
+        IReadOnlyList<Record> records, bool hasPast = true, long thawedBytesMax = long.MaxValue) =>
+        Stage(records, hasPast, thawedBytesMax, StartSlices());
+
+    /// <summary>Like <see cref="StageFromPeer"/>, for the deltas of one decision. A failing disk prevents all of them, or none.</summary>
+    public async Sliced<(bool IsNew, bool IsAccepted)> StageTogether(IReadOnlyList<Record> records, bool hasPast)
     {
-        var (slicer, before, refused) = (StartSlices(), replica.GatheredCount, 0);
-        var loadedBefore = replica.Pending.LoadedBytes;
-        var isCut = false;
-        for (var i = 0; i < records.Count && !isCut; i++)
+        if (records.Count < 2 || replica.Options.RowFile is null) return await StageFromPeer(records, hasPast);
+
+        var slicer = StartSlices();
+        var held = replica.Pending.Hold();
+        var isAtHand = true;
+        for (var i = 0; i < records.Count && isAtHand && replica.Durable.Keys.ColdCount > 0; i++)
         {
-            if (records[i].Kind == RecordKind.IdCompaction || (!hasPast && role.IsPrimary && replica.MaySkipShare(records[i]))) continue;
+            if (!Delta.TryRead(records[i].Bytes, replica.Table, replica.Durable.Keys, out var delta, out _)) continue;
+            if (!replica.Pending.EntryOf(delta.Key).IsCold) continue;
 
-            var error = IsFromPeers(records[i].Kind) ? await replica.Stage(records[i], slicer) : NotFromPeers;
-
-            // Later records may need the one that could not be staged: rule 8 (causal order).
-            var isOverLimit = i + 1 < records.Count && replica.Pending.LoadedBytes - loadedBefore > thawedBytesMax;
-            isCut = error == KeyJoin.Unreadable || isOverLimit;
-            if (error is not null && error != KeyJoin.Unreadable) refused++;
+            if (await replica.Pending.Load(delta.Key, slicer) is { } items) held[delta.Key] = items;
+            else isAtHand = false;
         }
 
-        RecordsRefused += refused;
-        return (replica.GatheredCount > before, refused == 0 && !isCut);
+        var staged = isAtHand ? await Stage(records, hasPast, long.MaxValue, slicer) : default;
+        replica.Pending.Release();
+        return staged;
     }
 
     /// <summary>Reports a local write once everything that is staged is durable.</summary>
@@ -241,6 +245,28 @@ internal sealed class GroupCommit(Replica replica, ReplicaRole role, IReplicaHos
     {
         (_afterPause, _hasBacklog) = (then, true);
         host.Report(new ReplicaEffect.RunSlices());
+    }
+
+    private async Sliced<(bool IsNew, bool IsAccepted)> Stage(
+        IReadOnlyList<Record> records, bool hasPast, long thawedBytesMax, Slicer slicer)
+    {
+        var (before, refused) = (replica.GatheredCount, 0);
+        var loadedBefore = replica.Pending.LoadedBytes;
+        var isCut = false;
+        for (var i = 0; i < records.Count && !isCut; i++)
+        {
+            if (records[i].Kind == RecordKind.IdCompaction || (!hasPast && role.IsPrimary && replica.MaySkipShare(records[i]))) continue;
+
+            var error = IsFromPeers(records[i].Kind) ? await replica.Stage(records[i], slicer) : NotFromPeers;
+
+            // Later records may need the one that could not be staged: rule 8 (causal order).
+            var isOverLimit = i + 1 < records.Count && replica.Pending.LoadedBytes - loadedBefore > thawedBytesMax;
+            isCut = error == KeyJoin.Unreadable || isOverLimit;
+            if (error is not null && error != KeyJoin.Unreadable) refused++;
+        }
+
+        RecordsRefused += refused;
+        return (replica.GatheredCount > before, refused == 0 && !isCut);
     }
 
     // Other kinds are written only by a replica for itself. From a peer, they could make this replica forget data.
