@@ -3,7 +3,7 @@ using GossipCluster.Core.Data.Items;
 
 namespace GossipCluster.Simulation.Tests.Cold;
 
-/// <summary>The rules of cold keys, each broken on purpose.</summary>
+/// <summary>The rules of cold keys, each broken on purpose. <c>ColdRulesTests</c> breaks the others.</summary>
 public enum ColdMutant
 {
     None,
@@ -25,15 +25,6 @@ public enum ColdMutant
 
     /// <summary>The cache survives a compaction of ids.</summary>
     CacheSurvivesRenaming,
-
-    /// <summary>A frozen state reads its rows with newer names.</summary>
-    FrozenUsesNewNames,
-
-    /// <summary>A compaction keeps stubs although it has seen dots under both names.</summary>
-    RenamingSkipsRows,
-
-    /// <summary>A transfer's stubs are adopted without a look at their dots.</summary>
-    AdoptsUnread,
 
     /// <summary>A lost row is replaced by the state of a peer that lacks some of its changes.</summary>
     ReplacesLostByOlder,
@@ -62,12 +53,6 @@ internal sealed class SimColdRules(ColdMutant mutant, Random random) : ColdRules
     public override bool MaySweep(bool isInUse) => !isInUse || mutant == ColdMutant.SweepsUnderFrozenState;
 
     public override int NamesOf(ReplicaTable table) => mutant == ColdMutant.CacheSurvivesRenaming ? 0 : base.NamesOf(table);
-
-    public override ReplicaTable Frozen(ReplicaTable table) => mutant == ColdMutant.FrozenUsesNewNames ? table : base.Frozen(table);
-
-    public override bool MayKeepStubs(bool onlyRenames) => onlyRenames || mutant == ColdMutant.RenamingSkipsRows;
-
-    public override bool MayAdoptUnread(bool isOfOwnSnapshot) => isOfOwnSnapshot || mutant == ColdMutant.AdoptsUnread;
 
     public override bool MayReplaceLost(bool hasAll) => hasAll || mutant == ColdMutant.ReplacesLostByOlder;
 

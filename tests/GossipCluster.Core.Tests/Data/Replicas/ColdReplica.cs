@@ -7,9 +7,14 @@ namespace GossipCluster.Core.Tests.Data.Replicas;
 /// <summary>A replica with its file of rows and its last snapshot.</summary>
 internal sealed class ColdReplica : IRowFile
 {
+    private readonly ReplicaOptions _options;
     private long _set;
 
-    public ColdReplica() => Replica = TestReplicas.New(0, new ReplicaOptions { RowFile = this });
+    public ColdReplica(ColdRules? rules = null)
+    {
+        _options = new ReplicaOptions { RowFile = this, ColdRules = rules ?? ColdRules.Default };
+        Replica = TestReplicas.New(0, _options);
+    }
 
     public Replica Replica { get; private set; }
 
@@ -39,7 +44,7 @@ internal sealed class ColdReplica : IRowFile
 
     public void Start(List<Record> snapshot)
     {
-        Replica = TestReplicas.New(0, new ReplicaOptions { RowFile = this });
+        Replica = TestReplicas.New(0, _options);
         TestReplicas.Feed(Replica, snapshot);
     }
 }
