@@ -136,7 +136,9 @@ internal sealed partial class Simulation
             {
                 var peer = other.Protocols[partition].Replica;
                 Check.That(peer.Log.Holes == 0, $"the log of {other.Name} has holes");
-                Check.That(peer.RootWithColdKeys() == replica.RootWithColdKeys(), $"equal clocks, different audit roots: {primaries[0].Name} {other.Name}");
+                Check.That(
+                    peer.RootWithColdKeys() == replica.RootWithColdKeys(),
+                    $"equal clocks, different audit roots: {primaries[0].Name} {other.Name}");
 
                 // Nodes do not agree exactly when a key expires.
                 foreach (var key in _keys.Where(key => !Expires(key))) Check.That(Render(peer.Read(key)) == Render(replica.Read(key)), $"equal clocks, different values of {key}");

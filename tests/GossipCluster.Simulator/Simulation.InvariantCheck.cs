@@ -25,7 +25,8 @@ internal sealed partial class Simulation
                 foreach (var peer in invariantCheck.Peers.Select(Node).Where(peer => peer.IsAlive))
                 {
                     var protocol = peer.Protocols[partition];
-                    invariantCheck.Receive(peer.Name, new PeerMessage.StampReply(0, protocol.Commit.Stamp, protocol.Replica.ComparableRoot, 0));
+                    var reply = new PeerMessage.StampReply(0, protocol.Commit.Stamp, protocol.Replica.ComparableRoot, 0);
+                    invariantCheck.Receive(peer.Name, reply);
                 }
 
                 _invariantChecks.Add((node, node.Incarnation, partition, invariantCheck));

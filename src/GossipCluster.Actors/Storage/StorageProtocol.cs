@@ -122,7 +122,9 @@ public static class StorageProtocol
     /// <param name="Replica">The replica.</param>
     /// <param name="Set">The number from <see cref="SnapshotWanted"/>.</param>
     /// <param name="Index">Counts the chunks from 0.</param>
-    /// <param name="Records">Rebuild the replica if they are staged in order, one for each batch, into an empty one. Rows are not staged, but go into their own file.</param>
+    /// <param name="Records">
+    /// Rebuild the replica if they are staged in order, one for each batch, into an empty one. Rows go into their own file instead.
+    /// </param>
     /// <param name="Position">The snapshot holds everything up to here: the position of the last <see cref="Durable"/>, or of <see cref="Recovered"/>, that the shard had applied when it began.</param>
     /// <param name="IsLast">The snapshot is complete.</param>
     public sealed record SnapshotChunk(
@@ -137,7 +139,7 @@ public static class StorageProtocol
     /// <summary>From a shard: a snapshot of this replica would free memory or rows. No answer.</summary>
     public sealed record AskForSnapshot(ReplicaAddress Replica) : INoSerializationVerificationNeeded;
 
-    /// <summary>From a shard, after each complete snapshot: delete the replica's rows up to that snapshot, except these. No answer.</summary>
+    /// <summary>From a shard, after a complete snapshot: delete the replica's rows up to that one, except these. No answer.</summary>
     public sealed record SweepRows(ReplicaAddress Replica, long Set, IReadOnlyList<long> Needed) : INoSerializationVerificationNeeded;
 
     /// <summary>From a purge: leave no trace of earlier snapshots and events. Answered by <see cref="FilesRewritten"/>.</summary>

@@ -22,7 +22,8 @@ internal sealed class RestoredSchema(GossipClusterClient node, BackupManifest ba
             var atCreation = new JsonObject();
             foreach (var (name, value) in PropertiesOf(type))
             {
-                if (name is "datatype" or "n_val" or "ttl" or "evict" or "atomic" or "indexes" or "storage") atCreation[name] = value?.DeepClone();
+                if (name is "datatype" or "n_val" or "ttl" or "evict" or "atomic" or "indexes" or "storage")
+                    atCreation[name] = value?.DeepClone();
             }
 
             await PutAsync($"/types/{Escape(type, "name")}", atCreation, cancel);

@@ -106,7 +106,7 @@ internal sealed class ReplicaIndex(IndexDefinition definition, ReplicaTable tabl
     /// <summary>Adds the next keys, at most one table of them.</summary>
     /// <param name="keys">The keys of the replica.</param>
     /// <param name="rows">The rows that are loaded; null to wait for the disk instead.</param>
-    /// <returns>The work that it took, in bytes. And a cold key at which it has stopped, because <paramref name="rows"/> lacks it.</returns>
+    /// <returns>The work in bytes, and the cold key at which it has stopped because <paramref name="rows"/> lacks it.</returns>
     public (long Work, KeyEntry? Cold) BuildStep(KeyTable keys, RowsAhead? rows = null)
     {
         var countBefore = Entries.Count;

@@ -132,7 +132,8 @@ internal sealed class TrafficHistory(TimeProvider clock, IStore? store = null) :
         using var listener = new MeterListener();
         listener.InstrumentPublished = (instrument, self) =>
         {
-            if (instrument.Name is Reads or Writes or Divergence or Hints or Repaired or DiskFree or DiskWrites || ColdFigures.Needs(instrument))
+            if (instrument.Name is Reads or Writes or Divergence or Hints or Repaired or DiskFree or DiskWrites
+                || ColdFigures.Needs(instrument))
                 self.EnableMeasurementEvents(instrument);
         };
         listener.SetMeasurementEventCallback<double>((instrument, seconds, tags, _) =>

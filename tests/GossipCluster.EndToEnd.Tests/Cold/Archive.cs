@@ -101,7 +101,8 @@ internal sealed class Archive(int ticketBytes = 16_000, bool isAtomic = false)
         });
 
         var expected = _versions.Count(ticket => ticket.Key % Customers == 1 && ticket.Value != Deleted);
-        var counted = await node.ChangeAsync(HttpMethod.Post, $"{BucketOf(1)}/query{query}", """{"where":{"/customer":"c1"},"count":true}""");
+        const string Count = """{"where":{"/customer":"c1"},"count":true}""";
+        var counted = await node.ChangeAsync(HttpMethod.Post, $"{BucketOf(1)}/query{query}", Count);
         Assert.Equal(Invariant($$"""{"count":{{expected}}}"""), counted);
     }
 

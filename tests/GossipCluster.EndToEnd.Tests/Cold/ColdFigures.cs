@@ -76,7 +76,8 @@ public sealed class ColdFigures : ClusterTest
             var tickets = Enumerable.Range(1, 300).Select(count => (count * 97) + round).ToArray();
             DropFromPageCache(Path.Combine(node.DataFolder, "values.db"));
             var cold = await MedianReadAsync(tickets);
-            Say($"ready after {started.TotalSeconds:0.00} s; a read takes {cold:0.00} ms, and {await MedianReadAsync(tickets):0.00} ms again");
+            var cached = await MedianReadAsync(tickets);
+            Say($"ready after {started.TotalSeconds:0.00} s; a read takes {cold:0.00} ms from the disk, and {cached:0.00} ms from memory");
         }
 
         async Task<double> MedianReadAsync(IEnumerable<int> tickets)

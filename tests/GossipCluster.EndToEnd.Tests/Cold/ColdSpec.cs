@@ -53,7 +53,8 @@ public sealed class ColdSpec : ClusterTest
 
         await archive.AssertWholeAsync(cluster[0], "?r=1");
 
-        await Eventually.EqualAsync(true, async _ => await Archive.MetricAsync(cluster[0], "cold_reads_failed_total") > 0, Patience, Cancel);
+        await Eventually.EqualAsync(
+            true, async _ => await Archive.MetricAsync(cluster[0], "cold_reads_failed_total") > 0, Patience, Cancel);
         await Eventually.EqualAsync(0, _ => Archive.MetricAsync(cluster[0], "cold_lost"), Patience, Cancel);
         await cluster[1].KillAsync();
         await cluster[2].KillAsync();
@@ -94,8 +95,9 @@ public sealed class ColdSpec : ClusterTest
 
         await node.RestartAsync();
 
-        await Eventually.TrueAsync(
-            async cancel => await node.LogAsync(cancel) is var log && log.Contains("values.db is missing", StringComparison.Ordinal) ? null : log,
+        await Eventually.EqualAsync(
+            true,
+            async cancel => (await node.LogAsync(cancel)).Contains("values.db is missing", StringComparison.Ordinal),
             Patience,
             Cancel);
     }

@@ -25,7 +25,9 @@ public sealed class ColdFiguresTests
     {
         Sample(bytes: 500, requests: 1000, waits: 900, failed: 7);
 
-        Assert.Equal(new TrafficSample(At: 0) { ColdBytes = 500, ColdReadsFailed = 0 }, Sample(bytes: 500, requests: 5, waits: 1, failed: 0));
+        var sample = Sample(bytes: 500, requests: 5, waits: 1, failed: 0);
+
+        Assert.Equal(new TrafficSample(At: 0) { ColdBytes = 500, ColdReadsFailed = 0 }, sample);
     }
 
     private TrafficSample Sample(long bytes, long requests, long waits, long failed) => _figures.AddTo(

@@ -15,7 +15,8 @@ internal sealed class SimRowFile : IRowFile
     /// <summary>The number of the last complete snapshot.</summary>
     public long LastSet { get; set; }
 
-    public RowRead Read(long number) => _rows.TryGetValue(number, out var row) ? new RowRead(row.Bytes) : new RowRead(default, IsLost: true);
+    public RowRead Read(long number) =>
+        _rows.TryGetValue(number, out var row) ? new RowRead(row.Bytes) : new RowRead(default, IsLost: true);
 
     public bool Has(long number) => _rows.ContainsKey(number);
 

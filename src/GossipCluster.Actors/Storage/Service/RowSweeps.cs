@@ -47,7 +47,8 @@ internal sealed class RowSweeps(SqliteRowFile? file, IActorRef storage, ILogging
         var sweep = _waiting.Values.MinBy(next => next.Set)!;
         _waiting.Remove(sweep.Replica);
         _isRunning = true;
-        Task.Run(() => file!.Sweep(sweep.Replica, sweep.Needed, SnapshotRows.EndOf(sweep.Set))).ReportTo(storage, cause => new Ended(cause));
+        Task.Run(() => file!.Sweep(sweep.Replica, sweep.Needed, SnapshotRows.EndOf(sweep.Set)))
+            .ReportTo(storage, cause => new Ended(cause));
     }
 
     public void End(Ended ended)

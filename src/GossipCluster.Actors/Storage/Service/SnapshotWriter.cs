@@ -134,7 +134,8 @@ internal sealed class SnapshotWriter(
     /// <summary>Saves a chunk.</summary>
     public void Take(StorageProtocol.SnapshotChunk chunk, IActorRef sender)
     {
-        if (Current is { } current && current.Set == chunk.Set && current.Replica == chunk.Replica && current.NextIndex == chunk.Index) Save(current, chunk, sender);
+        if (Current is { } current && current.Set == chunk.Set && current.Replica == chunk.Replica && current.NextIndex == chunk.Index)
+            Save(current, chunk, sender);
         else sender.Tell(new StorageProtocol.SnapshotDropped(chunk.Replica, chunk.Set));
     }
 

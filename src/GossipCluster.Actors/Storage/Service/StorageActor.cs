@@ -136,7 +136,7 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
 
     /// <summary>The node's storage. The configuration must contain <see cref="StorageConfig.Hocon"/> of the same options.</summary>
     /// <param name="options">Settings.</param>
-    /// <param name="replicaOptions">Settings of the replicas that are read back. The storage closes their file of rows when it stops.</param>
+    /// <param name="replicaOptions">Settings of the replicas that are read back. The storage closes their file of rows.</param>
     /// <param name="wrap">For tests: changes the engine.</param>
     /// <exception cref="InvalidOperationException">The options are wrong; the message lists every problem.</exception>
     public static Props CreateProps(StorageOptions options, ReplicaOptions replicaOptions, Func<StorageEngine, StorageEngine>? wrap = null)

@@ -69,8 +69,9 @@ internal sealed class RowTable : IDisposable
     /// <summary>Writes records of the kind <see cref="RecordKind.Row"/>. They replace those of a snapshot that a crash has ended.</summary>
     public void Write(ReplicaAddress replica, IReadOnlyList<Record> rows)
     {
+        const string Insert = "INSERT OR REPLACE INTO cold_rows VALUES (@number, @replica, @bytes)";
         using var transaction = _connection.BeginTransaction();
-        using var insert = new SqliteCommand("INSERT OR REPLACE INTO cold_rows VALUES (@number, @replica, @bytes)", _connection, transaction);
+        using var insert = new SqliteCommand(Insert, _connection, transaction);
         var number = insert.Parameters.Add("@number", SqliteType.Integer);
         var bytes = insert.Parameters.Add("@bytes", SqliteType.Blob);
         insert.Parameters.AddWithValue("@replica", NumberOf(replica));
@@ -98,8 +99,11 @@ internal sealed class RowTable : IDisposable
         return numbers;
     }
 
-    public void Delete(IEnumerable<long> numbers) =>
-        Run($"DELETE FROM cold_rows WHERE number IN ({string.Join(',', numbers.Select(one => one.ToString(CultureInfo.InvariantCulture)))})");
+    public void Delete(IEnumerable<long> numbers)
+    {
+        var list = string.Join(',', numbers.Select(number => number.ToString(CultureInfo.InvariantCulture)));
+        Run($"DELETE FROM cold_rows WHERE number IN ({list})");
+    }
 
     public void Dispose()
     {

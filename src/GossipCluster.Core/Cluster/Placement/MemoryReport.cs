@@ -77,7 +77,8 @@ public sealed record MemoryReport(long LimitBytes, long UsedBytes, long FixedByt
         var isComplete = reader.ReadInt(1, "0 or 1") == 1;
         var bytes = ReadSize(ref reader);
         var evictable = ReadSize(ref reader);
-        return new ReplicaSize(n, partition, isComplete, bytes, Math.Min(bytes, evictable)) { DiskBytes = hasDisk ? ReadSize(ref reader) : 0 };
+        var onDisk = hasDisk ? ReadSize(ref reader) : 0;
+        return new ReplicaSize(n, partition, isComplete, bytes, Math.Min(bytes, evictable)) { DiskBytes = onDisk };
     }
 
     private static long ReadSize(ref WireReader reader) => Math.Min(reader.ReadLong(), BytesMax);

@@ -68,5 +68,6 @@ public sealed class RowsAhead(ColdRows cold, ReplicaTable? names = null)
         return Take(entry);
     }
 
-    private int PlaceOf(Stub stub) => _load is { HasEnded: true } load ? load.Entries.FindIndex(one => one.Stub!.Value.Row == stub.Row) : -1;
+    private int PlaceOf(Stub stub) =>
+        _load is { HasEnded: true } load ? load.Entries.FindIndex(one => one.Stub!.Value.Row == stub.Row) : -1;
 }

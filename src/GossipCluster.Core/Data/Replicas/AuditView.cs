@@ -156,7 +156,7 @@ public sealed class AuditView
     /// <summary>Follows a correction of a leaf in the replica's tree, so that later differences are computed from the corrected hash.</summary>
     internal void Correct(int leaf, UInt128 drift) => _written[leaf] = unchecked(_written[leaf] + drift);
 
-    /// <summary>A key becomes cold, and leaves the replica's tree. The view will find it as a stub, unless it has the key already.</summary>
+    /// <summary>A key becomes cold, and leaves the replica's tree. Unless the view has it already, it will find a stub.</summary>
     internal void NoteCooled(Key key, UInt128 difference)
     {
         if (!_kept.ContainsKey(key) && KeyTable.PositionOf(key) >= _position) Correct(MerkleTree.LeafOf(key.Hash), difference);

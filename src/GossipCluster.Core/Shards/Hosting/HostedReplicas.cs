@@ -39,7 +39,7 @@ public sealed class HostedReplicas : ShardPart
     /// <summary>The approximate memory that items and logs take, in bytes. O(replicas).</summary>
     internal long HeldBytes => _all.Values.Sum(hosted => hosted.Replica.HeldBytes);
 
-    /// <summary>The sums of <see cref="Replica.KeyBytes"/> and <see cref="Replica.QueuedBytes"/>. The cache of rows counts as a queue.</summary>
+    /// <summary>The sums of <see cref="Replica.KeyBytes"/> and <see cref="Replica.QueuedBytes"/>. Cached rows count as queued.</summary>
     internal (long Keys, long Queued) Memory
     {
         get

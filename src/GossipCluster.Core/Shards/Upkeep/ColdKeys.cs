@@ -4,7 +4,7 @@ using GossipCluster.Core.Slicing;
 
 namespace GossipCluster.Core.Shards.Upkeep;
 
-/// <summary>Moves the values of some bucket types out of memory, and deletes rows that nobody needs (docs/design.md#values-on-disk).</summary>
+/// <summary>Moves values out of memory, and deletes the rows that nobody needs (docs/design.md#values-on-disk).</summary>
 /// <remarks>
 /// <code>
 ///   too many values in memory, or dead rows --> ask for a snapshot --> it writes rows and stubs --> complete: cool, then sweep

@@ -70,7 +70,9 @@ public sealed class WireFormTests
 
     [Fact]
     public void The_binary_form_of_a_row_does_not_change() => Assert.Equal(
-        $"0108047365747301626b01016100100000000000000202020000010086020202{string.Concat(Enumerable.Repeat("78", 260))}000200f35acbde1b460d8a",
+        "0108047365747301626b01016100100000000000000202020000010086020202"
+            + string.Concat(Enumerable.Repeat("78", 260))
+            + "000200f35acbde1b460d8a",
         Show.Hex(Forms()["row"]));
 
     [Fact(DisplayName = "Dropped hints of version 1, with one key, can still be read")]
