@@ -51,6 +51,10 @@ internal sealed class RestartBenchmark(string programs, ClusterNode node, Durabl
         await FillAsync(redis.Port);
         await FillAsync(node.RedisPort);
 
+        await node.KillAsync();
+        var afterLoad = await RestartNodeAsync();
+        await Task.Delay(UntilIdle, cancel);
+
         List<Cost> ours = [];
         List<Cost> theirs = [];
         for (var round = 0; round < starts; round++)
@@ -63,6 +67,7 @@ internal sealed class RestartBenchmark(string programs, ClusterNode node, Durabl
         var ofRedis = MedianOf(theirs);
         Print("start of Redis", ofRedis, ofRedis);
         Print("start", MedianOf(ours), ofRedis);
+        Print("start if busy", afterLoad, ofRedis);
 
         var backups = $"{node.DataFolder}-backups";
         await Task.Delay(UntilIdle, cancel);
