@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Transactions;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Coordination;
@@ -69,6 +70,17 @@ public static class Catalog
     internal static ItemLayout LayoutOf(DataType type) => Layouts[(byte)type] ?? throw Missing(type);
 
     internal static TypeDefinition DefinitionOf(DataType type) => Definitions[(byte)type] ?? throw Missing(type);
+
+    /// <inheritdoc cref="FeatureModule.ReadDerived"/>
+    internal static Action? ReadDerived(byte form, ref WireReader reader, DurableState durable)
+    {
+        foreach (var module in Modules)
+        {
+            if (module.ReadDerived(form, ref reader, durable) is { } add) return add;
+        }
+
+        return null;
+    }
 
     /// <summary>The binary form for an <see cref="Operation.Code"/>; null for the operations of data types and for conditions.</summary>
     internal static ICase<Operation>? FormOf(byte code) => code == AtomicBatch.WireCode ? AtomicBatch.Form : OperationForms[code];

@@ -111,10 +111,7 @@ internal sealed class OwnRecords(
     private Action ReadDerived(ref WireReader reader)
     {
         var form = reader.ReadByte();
-        foreach (var module in Catalog.Modules)
-        {
-            if (module.ReadDerived(form, ref reader, durable) is { } add) return add;
-        }
+        if (Catalog.ReadDerived(form, ref reader, durable) is { } add) return add;
 
         reader.ReadBytes(reader.Remaining);
         return static () => { };
