@@ -35,6 +35,9 @@ internal sealed class RingChangeRun
             HedgeDelay = TimeSpan.FromMilliseconds(Pick([15, 50])),
         });
         _slow = _world.Nodes[0];
+
+        // No request may time out here, so the disks are healthy.
+        foreach (var node in _world.Nodes) node.LoadTime = TimeSpan.FromMilliseconds(2);
     }
 
     /// <summary>Counts reads that missed an acknowledged write, by reason.</summary>

@@ -67,8 +67,10 @@ public sealed class OldProgramSpec : ClusterTest
     }
 
     [Fact]
-    public async Task Scans_and_functions_are_refused_clearly_until_the_last_node_is_upgraded()
+    public async Task Scans_functions_and_values_on_disk_are_refused_clearly_until_the_last_node_is_upgraded()
     {
+        const string Props = "/types/documents/props";
+        const string OnDisk = """{"props":{"storage":"disk"}}""";
         TakesLong();
         var program = OldProgram();
         Assert.SkipUnless(VersionOf(program) is { Major: 0, Minor: 6 }, "Only version 0.6 has conditions and lacks scans.");
@@ -83,11 +85,13 @@ public sealed class OldProgramSpec : ClusterTest
 
         Assert.Equal("1 no-such-index older-nodes", await AnswersAsync(Cancel));
         await Assert.ThrowsAsync<GossipClusterException>(() => client.AddIndexesAsync("documents", ["words(/a)"], Cancel));
+        Assert.Contains("needs this version on all nodes", (await cluster[1].PutAsync(Props, OnDisk)).Body, StringComparison.Ordinal);
 
         await cluster[0].StopAsync();
         cluster[0].Install(null);
         await cluster[0].RestartAsync();
         await Eventually.EqualAsync("1 1 1", AnswersAsync, Patience, Cancel);
+        await cluster[1].ChangeAsync(HttpMethod.Put, Props, OnDisk);
 
         async Task<string> AnswersAsync(CancellationToken cancel) => string.Join(' ', await Task.WhenAll(queries.Select(async query =>
         {
