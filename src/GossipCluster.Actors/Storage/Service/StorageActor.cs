@@ -209,7 +209,8 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         if (_isMeasuring || _rowFile is not { } file) return;
 
         _isMeasuring = true;
-        Task.Run(file.MeasureRoom).PipeTo(Self, success: room => new RoomMeasured(room), failure: _ => new RoomMeasured(DiskRoom.Enough));
+        _ = Task.Run(file.MeasureRoom)
+            .PipeTo(Self, success: room => new RoomMeasured(room), failure: _ => new RoomMeasured(DiskRoom.Enough));
     }
 
     private void PublishHealth()

@@ -13,7 +13,8 @@ internal class ColdRules
     public virtual int RowBytesMin => 256;
 
     /// <summary>Only the keys of some bucket types become cold.</summary>
-    public virtual bool IsForDisk(Key key, ImmutableArray<string> types) => !types.IsEmpty && types.Contains(key.Type);
+    public virtual bool IsForDisk(Key key, ImmutableArray<string> types) =>
+        !types.IsEmpty && types.Contains(key.Type, StringComparer.Ordinal);
 
     /// <summary>A row that cannot be read has no items. An empty key would spread as a delete: rule 4 (key state).</summary>
     public virtual ItemTree? Unreadable => null;

@@ -21,7 +21,8 @@ internal sealed class TypeSums
         _sums.Add(new Sum(key.Type, type.ToArray()) { Total = amount });
     }
 
-    public long Of(IReadOnlyCollection<string> types) => _sums.Where(sum => types.Contains(sum.Type)).Sum(sum => sum.Total);
+    public long Of(IReadOnlyCollection<string> types) =>
+        _sums.Where(sum => types.Contains(sum.Type, StringComparer.Ordinal)).Sum(sum => sum.Total);
 
     private sealed record Sum(string Type, byte[] TypeBytes)
     {

@@ -84,7 +84,7 @@ internal sealed class RemovedItems(DurableState durable, LocalWrites writes, Del
             var entry = durable.EntryOf(key);
             if (!durable.Cold.IsReady(entry))
             {
-                place += items.Count();
+                place += items.Count;
                 continue;
             }
 
