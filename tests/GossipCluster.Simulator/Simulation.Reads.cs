@@ -181,11 +181,18 @@ internal sealed partial class Simulation
     private void CheckUpToDate(ClientRead read, ReadOutcome.Found found)
     {
         if (found.UpToDate >= read.Quorum.R || Now >= read.PatientUntil) return;
-        foreach (var primary in read.Primaries.Except(read.WithoutRow))
+        foreach (var primary in read.Primaries)
         {
             // A read that goes on in another region does not come back to a primary that was away.
             var isThere = !read.At.Suspects(primary) && (Plan.Regions == 1 || !read.Suspected.Contains(primary));
-            Check.That(!isThere || read.Answers.Exists(answer => answer.Node == primary), $"a read of {read.Key} is answered by {found.UpToDate} up-to-date replicas, but {primary} is reachable");
+            if (!isThere) continue;
+
+            var hasAnswered = read.Answers.Exists(answer => answer.Node == primary);
+            if (Checks.Excuses(Promise.ReadsAskPrimaries, !hasAnswered && read.WithoutRow.Contains(primary))) continue;
+            Checks.That(
+                Promise.ReadsAskPrimaries,
+                hasAnswered,
+                $"a read of {read.Key} is answered by {found.UpToDate} up-to-date replicas, but {primary} is reachable");
         }
     }
 

@@ -9,6 +9,7 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     public static readonly Promise PastIsOnTwoDisks = new("rule 8: a write's past is on a second disk", plan => plan.W > 1);
     public static readonly Promise ReadsSeeAcknowledged = new("reads include acknowledged writes", IfItOccurs);
     public static readonly Promise ReadsSeeMajority = new("reads include what enough primaries have", IfItOccurs);
+    public static readonly Promise ReadsAskPrimaries = new("reads prefer the primaries that they reach", IfItOccurs);
     public static readonly Promise FallbacksDeleteCopies = new("fallbacks delete only what primaries have", IfItOccurs);
     public static readonly Promise StopsHandOff = new("a clean stop hands off first", IfItOccurs);
     public static readonly Promise NoFalseAlarms = new("invariant checks report nothing", Always);
@@ -45,7 +46,7 @@ internal sealed record Promise(string Name, Func<SimPlan, bool> IsDueIn)
     [
         CopiesAreOnDisk, PastIsOnTwoDisks, ReadsSeeAcknowledged, ReadsSeeMajority, FallbacksDeleteCopies, StopsHandOff, NoFalseAlarms,
         Converges, WritesSurvive, RemovesHold, CounterSums, SetElements, GrowOnlyElements, Estimates, WatcherIsCurrent,
-        LastAddsStay, ResetsHold, IdsAreCompacted, AuditsRepair,
+        LastAddsStay, ResetsHold, IdsAreCompacted, AuditsRepair, ReadsAskPrimaries,
     ];
 
     /// <summary>The same in a cluster with regions.</summary>
