@@ -92,18 +92,20 @@ internal sealed class Archive(int ticketBytes = 16_000, bool isAtomic = false)
     /// <summary>Reads each ticket, and counts those of one customer with the index.</summary>
     public async Task AssertWholeAsync(ClusterNode node, string query = "")
     {
-        await ForEachAsync(_versions.Keys, async ticket =>
-        {
-            var reply = await node.GetAsync(PathOf(ticket) + query);
-            var version = _versions[ticket];
-            var isRight = version == Deleted ? reply.Status == 404 : reply.Status == 200 && AreEqual(reply.Body, TextOf(ticket, version));
-            Assert.True(isRight, $"{node.Name} answers {reply.Status} for ticket {ticket} of version {version}: {EndOf(reply.Body)}");
-        });
+        await ForEachAsync(_versions.Keys, ticket => AssertRightAsync(node, ticket, query));
 
         var expected = _versions.Count(ticket => ticket.Key % Customers == 1 && ticket.Value != Deleted);
         const string Count = """{"where":{"/customer":"c1"},"count":true}""";
         var counted = await node.ChangeAsync(HttpMethod.Post, $"{BucketOf(1)}/query{query}", Count);
         Assert.Equal(Invariant($$"""{"count":{{expected}}}"""), counted);
+    }
+
+    public async Task AssertRightAsync(ClusterNode node, int ticket, string query = "")
+    {
+        var reply = await node.GetAsync(PathOf(ticket) + query);
+        var version = _versions[ticket];
+        var isRight = version == Deleted ? reply.Status == 404 : reply.Status == 200 && AreEqual(reply.Body, TextOf(ticket, version));
+        Assert.True(isRight, $"{node.Name} answers {reply.Status} for ticket {ticket} of version {version}: {EndOf(reply.Body)}");
     }
 
     private static bool AreEqual(string left, string right) => JsonElement.DeepEquals(JsonElement.Parse(left), JsonElement.Parse(right));

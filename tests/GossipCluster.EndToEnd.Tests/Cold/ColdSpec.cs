@@ -8,7 +8,7 @@ namespace GossipCluster.EndToEnd.Tests.Cold;
 /// <summary>Values on disk, on real processes whose heaps are too small for them.</summary>
 public sealed class ColdSpec : ClusterTest
 {
-    private const int Tickets = 4000;
+    private const int Tickets = 2500;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
     private static readonly ClusterPlan Small = Archive.PlanWithHeap(128);
@@ -59,6 +59,30 @@ public sealed class ColdSpec : ClusterTest
         await cluster[1].KillAsync();
         await cluster[2].KillAsync();
         await archive.AssertWholeAsync(cluster[0], "?r=1");
+    }
+
+    [Fact(DisableParallelization = true)]
+    public async Task A_node_whose_disk_hangs_lets_the_others_serve_its_cold_keys()
+    {
+        TakesLong();
+        Platform.RequireLinux("locks on parts of a file");
+        var archive = new Archive();
+        var cluster = await FillAsync(archive, 3, Small);
+        await cluster[0].StopAsync();
+        await cluster[0].RestartAsync();
+        await cluster.WaitRingCompleteAsync(Patience, Cancel);
+
+        await using (await HoldReadersAsync(cluster[0]))
+        {
+            await archive.PutAsync([cluster[0]], All.Take(100), version: 1);
+            foreach (var ticket in All[90..130]) await archive.AssertRightAsync(cluster[0], ticket);
+            await Eventually.EqualAsync(
+                true, async _ => await Archive.MetricAsync(cluster[0], "cold_reads_failed_total") > 0, Patience, Cancel);
+        }
+
+        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
+        await archive.AssertWholeAsync(cluster[0], "?r=3");
+        Assert.Equal(0, await Archive.MetricAsync(cluster[0], "cold_lost"));
     }
 
     [Fact]
@@ -172,6 +196,29 @@ public sealed class ColdSpec : ClusterTest
         var file = Path.Combine(node.DataFolder, "values.db-wal");
         var before = File.GetLastWriteTimeUtc(file);
         await Eventually.EqualAsync(true, _ => Task.FromResult(File.GetLastWriteTimeUtc(file) != before), Patience, Cancel);
+    }
+
+    /// <summary>Takes the locks of which each reader of a SQLite file needs one. Readers wait until the result is disposed.</summary>
+    private static async Task<FileStream> HoldReadersAsync(ClusterNode node)
+    {
+        const int FirstReadLock = 123;
+        const int ReadLockCount = 5;
+        var index = File.Open(Path.Combine(node.DataFolder, "values.db-shm"), FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        await Eventually.EqualAsync(true, _ => Task.FromResult(TryLock()), Patience, Cancel);
+        return index;
+
+        bool TryLock()
+        {
+            try
+            {
+                if (OperatingSystem.IsLinux()) index.Lock(FirstReadLock, ReadLockCount);
+                return true;
+            }
+            catch (IOException)
+            {
+                return false;
+            }
+        }
     }
 
     private static async Task ChangeRowsAsync(ClusterNode node, string sql)

@@ -10,7 +10,10 @@ internal sealed class RowReaders : IDisposable
     // A disk serves several reads in the time of one.
     private const int ThreadCount = 8;
 
-    private readonly BlockingCollection<(long[] Numbers, Action<RowRead[]> Then)> _waiting = [];
+    // While the disk hangs, further reads fail at once, and other nodes serve their requests.
+    private const int WaitingMax = 4096;
+
+    private readonly BlockingCollection<(long[] Numbers, Action<RowRead[]> Then)> _waiting = new(WaitingMax);
     private readonly string _connectionString;
 
     public RowReaders(string connectionString)
@@ -19,8 +22,11 @@ internal sealed class RowReaders : IDisposable
         for (var count = 0; count < ThreadCount; count++) new Thread(Run) { IsBackground = true, Name = "row-reader" }.Start();
     }
 
-    /// <summary>The action runs on another thread, and must not block.</summary>
-    public void Read(long[] numbers, Action<RowRead[]> then) => _waiting.Add((numbers, then));
+    /// <summary>The action may run on any thread, and must not block.</summary>
+    public void Read(long[] numbers, Action<RowRead[]> then)
+    {
+        if (!_waiting.TryAdd((numbers, then))) then(new RowRead[numbers.Length]);
+    }
 
     /// <summary>The threads end after the reads that wait. A hanging disk must not delay the stop of the node.</summary>
     public void Dispose() => _waiting.CompleteAdding();
