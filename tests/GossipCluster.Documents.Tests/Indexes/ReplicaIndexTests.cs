@@ -133,6 +133,51 @@ public sealed class ReplicaIndexTests
         Assert.Equal((30, true), (index.Entries.Count, index.IsBuilt));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void A_snapshot_has_the_entries_of_its_moment_although_writes_go_on(int seed)
+    {
+        var random = new Random(seed);
+        var index = Declare();
+        index.BuildStep(_replica.Durable.Keys);
+        PutSome();
+        var expected = index.Entries.Between([], [byte.MaxValue], isDescending: false).ToList();
+        var frozen = index.Freeze();
+
+        PutSome();
+
+        var loaded = new ReplicaIndex(index.Definition, _replica.Table, IndexRules.Default);
+        loaded.Load(frozen);
+        Assert.Equal(expected, loaded.Entries.Between([], [byte.MaxValue], isDescending: false));
+        Assert.NotEqual(expected, index.Entries.Between([], [byte.MaxValue], isDescending: false));
+
+        void PutSome()
+        {
+            for (var i = 0; i < 600; i++) Put($"k{random.Next(500)}", $"{random.Next(1000)}");
+        }
+    }
+
+    /// <summary>If this fails, documents get other entries than before, and <see cref="StoredIndex.Form"/> needs a new number.</summary>
+    [Fact]
+    public void The_stored_form_of_an_index_does_not_change()
+    {
+        string[] values =
+        [
+            "null", "true", "-1.5", "12345678901234567890", "\"\"", "\"Grüße\"", "\"2027-03-01T10:30:00Z\"", "\"2027-03-01 12:30:00+02\"",
+            "[1,\"a\"]", "{\"a\":1}", $"[{string.Join(',', Enumerable.Range(0, MemberItems.ValuesMax + 1))}]",
+        ];
+        foreach (var (number, value) in values.Index()) Put($"k{number}", value);
+        var index = Declare();
+        index.BuildStep(_replica.Durable.Keys);
+
+        var records = index.Freeze().ToRecords(bytesMax: 10_000);
+
+        Assert.Equal(
+            "GOLD",
+            string.Join(' ', records.Select(record => Convert.ToHexStringLower(record.Bytes.Span))));
+    }
+
     private static Key KeyOf(string name) => Key.Of("orders", "b", name);
 
     private static IEnumerable<string> KeysWith(ReplicaIndex index, string json)

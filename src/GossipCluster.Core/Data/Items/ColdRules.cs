@@ -25,6 +25,9 @@ internal class ColdRules
     /// <summary>A transfer, a backup or an audit may still need rows that the last snapshot no longer has.</summary>
     public virtual bool MaySweep(bool isInUse) => !isInUse;
 
+    /// <summary>A report of the clock must not overtake a copy that waits for its row, or ids would be compacted too early.</summary>
+    public virtual bool ReportsInOrder => true;
+
     /// <summary>Cached items have the names of their time, so a renaming voids them.</summary>
     public virtual int NamesOf(ReplicaTable table) => table.RenamingCount;
 

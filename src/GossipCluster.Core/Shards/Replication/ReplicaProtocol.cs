@@ -281,7 +281,7 @@ internal sealed class ReplicaProtocol
                 Ids.TryLearn(compactions.Records);
                 break;
             case PeerMessage.StampRequest request:
-                if (Defers(from, message)) return;
+                if (Replica.Options.ColdRules.ReportsInOrder && Defers(from, message)) return;
                 Settling.Answer(from, request);
                 break;
             case PeerMessage.StampReply reply:

@@ -2,6 +2,8 @@ using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Replicas;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Replication;
+using GossipCluster.Core.Tests.Shards.Replication;
 
 namespace GossipCluster.Core.Tests.Data.Replicas;
 
@@ -58,6 +60,44 @@ public sealed class ColdRulesTests
         var withoutDots = new FrozenReplica(1, DotSet.Empty, source.Table, [], new KeyPieces(10_000, 10_000), []) { PlacesBefore = 1 };
 
         Assert.Equal(isBroken, cold.Replica.Stage(withoutDots.End(), out _));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_report_includes_a_copy_that_was_waiting_for_its_row(bool isBroken)
+    {
+        var (self, peer) = (NodeName.Of("a"), NodeName.Of("b"));
+        var (writer, cold) = (TestReplicas.New(1), new ColdReplica(isBroken ? new ReportsAtOnce() : null));
+        writer.Write(DataType.Set, Name, Add);
+        TestReplicas.Sync(cold.Replica, writer);
+        cold.Cool(_ => true);
+        var disk = new LateDisk();
+        cold.Replica.Durable.Cold.Loader = disk;
+        var host = new TestHost(self, cold.Replica);
+        host.Protocol.ChangeRing(1, [self, peer], [peer]);
+        var copy = writer.Write(DataType.Set, Name, Operation.AddToSet("late"))!.ToRecord();
+
+        host.Protocol.Receive(peer, new PeerMessage.ReplicateAll([1], [copy], true));
+        host.Protocol.Receive(peer, new PeerMessage.StampRequest(1));
+        var load = Assert.Single(disk.Loads);
+        load.End(Array.ConvertAll(load.Numbers, cold.Read));
+        host.Settle();
+
+        var reported = Assert.Single(host.Sent.OfType<PeerMessage.StampReply>()).Stamp.Clock;
+        Assert.Equal(!isBroken, reported.Dominates(writer.Clock));
+    }
+
+    private sealed class LateDisk : IRowLoader
+    {
+        public List<RowLoad> Loads { get; } = [];
+
+        public void Begin(RowLoad load) => Loads.Add(load);
+    }
+
+    private sealed class ReportsAtOnce : ColdRules
+    {
+        public override bool ReportsInOrder => false;
     }
 
     private sealed class UsesNewNames : ColdRules
