@@ -28,6 +28,7 @@ internal sealed partial class Candidate : IAsyncDisposable
         var words = version.Split(',');
         var environment = words.Skip(1).Select(word => word.Split('=', 2)).ToDictionary(pair => pair[0], pair => pair[^1], StringComparer.Ordinal);
         _sendsIds = environment.Remove("ids");
+        _hasTicketsOnDisk = environment.Remove("disk");
         if (environment.Remove("secret")) environment["GOSSIPCLUSTER__CLUSTER_SECRET"] = ClusterSecret.Create();
         var nodes = environment.Remove("nodes", out var count) ? int.Parse(count, CultureInfo.InvariantCulture) : 3;
         _keys = environment.Remove("keys", out var keys) ? int.Parse(keys, CultureInfo.InvariantCulture) : 10_000;
@@ -75,6 +76,7 @@ internal sealed partial class Candidate : IAsyncDisposable
         await _cluster.WaitRingCompleteAsync(TimeSpan.FromMinutes(3), cancel);
         await AddKeysAsync(0, _keys, cancel);
         if (workloads.Any(one => one.Command is not null)) await AddRedisKeysAsync();
+        if (workloads.Any(one => one.NeedsTickets)) await AddTicketsAsync(cancel);
         foreach (var workload in workloads.Where(one => one.Connections > 1))
         {
             for (int round = 0, quiet = 0; round < WarmUpRoundsMax && quiet < 2; round++)

@@ -23,7 +23,8 @@ internal static class Comparison
 
         var versions = new Argument<string[]>("versions")
         {
-            Description = "Folders of published nodes; the first is the base. Each may be followed by ,secret or ,ids or ,nodes=N or ,keys=N or ,VARIABLE=VALUE.",
+            Description = "Folders of published nodes; the first is the base. "
+                + "Each may be followed by ,secret or ,ids or ,disk or ,nodes=N or ,keys=N or ,VARIABLE=VALUE.",
             Arity = ArgumentArity.OneOrMore,
         };
         var names = new Option<string>("--workloads") { Description = $"Of {string.Join(',', Workload.All.Select(one => one.Name))}.", DefaultValueFactory = _ => "write,read,set-add,batch,one-writer" };

@@ -15,6 +15,8 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
         new("read", 64, 1, keys => new HttpRequestMessage(HttpMethod.Get, PathOf("counters", keys))),
         new("set-add", 64, 1, keys => Post(PathOf("sets", keys), Invariant($$"""{"add":"element-{{Random.Shared.Next(16):00000000}}"}"""))),
         new("patch", 64, 1, Patch),
+        new("ticket-read", 64, 1, Tickets.Read) { NeedsTickets = true },
+        new("ticket-patch", 64, 1, Tickets.Patch) { NeedsTickets = true },
         new("edit", 16, 1, Increment) { ClientCall = nameof(ClientEdits.OfMember) },
         new("typed-increment", 16, 1, Increment) { ClientCall = nameof(ClientEdits.OfIncrement) },
         new(OneElement, 0, 1, Increment),
@@ -34,6 +36,9 @@ internal sealed record Workload(string Name, int Connections, int OperationsInRe
 
     /// <summary>The method of <see cref="ClientEdits"/> that makes the calls; null for requests without the .NET client.</summary>
     public string? ClientCall { get; init; }
+
+    /// <summary>True if the requests go to <see cref="Tickets"/>, which must be stored first.</summary>
+    public bool NeedsTickets { get; init; }
 
     public static Workload Named(string name) => All.FirstOrDefault(one => one.Name == name) ?? throw new ArgumentException($"There is no workload '{name}'.", nameof(name));
 
