@@ -83,7 +83,7 @@ public sealed partial class GossipClusterClient
         }
     }
 
-    private Task<HttpResponseMessage> PutPropertyAsync(string path, string name, JsonArray value, CancellationToken cancel)
+    private Task<HttpResponseMessage> PutPropertyAsync(string path, string name, JsonNode value, CancellationToken cancel)
     {
         var body = new JsonObject { ["props"] = new JsonObject { [name] = value } };
         return SendAsync(HttpMethod.Put, path, body.ToJsonString(), null, repeatable: true, cancel);

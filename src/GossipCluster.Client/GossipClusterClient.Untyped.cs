@@ -17,6 +17,20 @@ public sealed partial class GossipClusterClient
     }
 
     /// <inheritdoc/>
+    public async Task SetStorageAsync(string bucketType, ValueStorage storage, CancellationToken cancel = default)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(bucketType);
+        var value = storage switch
+        {
+            ValueStorage.Memory => "memory",
+            ValueStorage.Disk => "disk",
+            _ => throw new ArgumentOutOfRangeException(nameof(storage), storage, "The storage must be Memory or Disk."),
+        };
+        using var response = await PutPropertyAsync($"/types/{Uri.EscapeDataString(bucketType)}/props", "storage", value, cancel);
+        await ThrowUnlessDoneAsync(response, cancel);
+    }
+
+    /// <inheritdoc/>
     public IAsyncEnumerable<string> KeysAsync(string bucketType, string bucket, CancellationToken cancel = default) =>
         NamesAsync($"{new DataKey(bucketType, bucket, null).BucketPath}/keys?keys=stream", "keys", cancel);
 

@@ -96,6 +96,12 @@ public interface IGossipCluster
     Task CreateAtomicTypeAsync(string name, string dataType, CancellationToken cancel = default) =>
         throw new NotSupportedException($"{GetType().Name} does not implement {nameof(CreateAtomicTypeAsync)}.");
 
+    /// <summary>Chooses where the nodes keep the values of an existing bucket type. A decorator must pass it on.</summary>
+    /// <remarks>It needs the permission <c>admin</c>. It can be called while clients write, and again at each start.</remarks>
+    /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
+    Task SetStorageAsync(string bucketType, ValueStorage storage, CancellationToken cancel = default) =>
+        throw new NotSupportedException($"{GetType().Name} does not implement {nameof(SetStorageAsync)}.");
+
     /// <summary>Sends the request of a device to a node, for <c>MapGossipOffline</c>. A decorator must pass it on.</summary>
     /// <returns>The successful answer, whose body is not read yet. The caller disposes of it.</returns>
     /// <exception cref="GossipClusterException">The request was refused or got no answer.</exception>
