@@ -32,7 +32,8 @@ internal static class ColdChecks
             $"The disk of {node.Name} has lost {NameOf(node.Top!.Damaged)}.",
             "Other nodes answer for these keys. The node fetches them again as soon as it reaches a node that has all their changes.",
             "Start the nodes that are down, and check the disk on this node's machine: journalctl -k | grep -i 'i/o error'",
-            "If the finding stays, no other node has these changes. Take the keys from a backup: gossip backup show");
+            "If the finding stays, no other node has all changes of these keys. Then start this node on an empty disk, "
+                + "so that the others refill it. If it has the only copy, restore a backup.");
 
     private static string NameOf(IReadOnlyList<DamagedValue> values)
     {
