@@ -127,8 +127,10 @@ public sealed class TrackingOracleTests(RedisNode node)
             await reader.RunAsync($"CLIENT TRACKING on REDIRECT {id} REDIRECT {id}; CLIENT TRACKING on REDIRECT {id}; CLIENT GETREDIR"),
             await reader.RunAsync("GET \u00ff; SET \u00ff v"),
             await target.ReadAsync(),
-            await reader.RunAsync($"GET k; CLIENT KILL ID {id}; SET k v"),
-            await reader.ReadAsync(),
+            await reader.RunAsync($"GET k; CLIENT KILL ID {id}"),
+
+            // A push may come before or after the reply to the write that has caused it.
+            .. new[] { await reader.RunAsync("SET k v"), await reader.ReadAsync() }.Order(StringComparer.Ordinal),
             await reader.RunAsync("CLIENT TRACKINGINFO"),
             Twins.WithoutOwnValues(await reader.RunAsync("CLIENT INFO")),
         ];
