@@ -165,7 +165,7 @@ public sealed class ReplicaIndexTests
         string[] values =
         [
             "null", "true", "-1.5", "12345678901234567890", "\"\"", "\"Grüße\"", "\"2027-03-01T10:30:00Z\"", "\"2027-03-01 12:30:00+02\"",
-            "[1,\"a\"]", "{\"a\":1}", $"[{string.Join(',', Enumerable.Range(0, MemberItems.ValuesMax + 1))}]",
+            "[1,\"a\"]", "[{\"a\":1}]", $"[{string.Join(',', Enumerable.Range(0, MemberItems.ValuesMax + 1))}]",
         ];
         foreach (var (number, value) in values.Index()) Put($"k{number}", value);
         var index = Declare();
@@ -174,7 +174,11 @@ public sealed class ReplicaIndexTests
         var records = index.Freeze().ToRecords(bytesMax: 10_000);
 
         Assert.Equal(
-            "GOLD",
+            "01066f726465727303022f7600010108000000000000000001b5010007016201006b3130030402006b39020402006b3002050302006b31020d0401bf"
+                + "ffffffffcecaff006b32030a03c08080808131006b3808179431323334353637383930313233343536373839006b33020405006b340316333133382e"
+                + "31342e31325532313b34313b3131006b36030a4873c4bdc4a066006b35030462006b38021a07333133382e31342e31322132333b34313b31312c3133"
+                + "006b37021708333133382e31342e31325532313b34313b3131006b3700 "
+                + "01066f726465727303022f760001010800000000000000000003502b2f7c4de2a3b062db709bca33a457af0232834db0654a",
             string.Join(' ', records.Select(record => Convert.ToHexStringLower(record.Bytes.Span))));
     }
 

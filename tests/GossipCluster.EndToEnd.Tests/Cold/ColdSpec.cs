@@ -1,3 +1,4 @@
+using System.Runtime.Versioning;
 using System.Text;
 using GossipCluster.EndToEnd.Tests.Releases;
 using GossipCluster.MultiNode.TestKit;
@@ -62,6 +63,7 @@ public sealed class ColdSpec : ClusterTest
     }
 
     [Fact(DisableParallelization = true)]
+    [UnsupportedOSPlatform("macos")]
     public async Task A_node_whose_disk_hangs_lets_the_others_serve_its_cold_keys()
     {
         TakesLong();
@@ -199,6 +201,7 @@ public sealed class ColdSpec : ClusterTest
     }
 
     /// <summary>Takes the locks of which each reader of a SQLite file needs one. Readers wait until the result is disposed.</summary>
+    [UnsupportedOSPlatform("macos")]
     private static async Task<FileStream> HoldReadersAsync(ClusterNode node)
     {
         const int FirstReadLock = 123;
@@ -211,7 +214,7 @@ public sealed class ColdSpec : ClusterTest
         {
             try
             {
-                if (OperatingSystem.IsLinux()) index.Lock(FirstReadLock, ReadLockCount);
+                index.Lock(FirstReadLock, ReadLockCount);
                 return true;
             }
             catch (IOException)

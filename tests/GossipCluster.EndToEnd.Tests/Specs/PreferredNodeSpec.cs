@@ -15,7 +15,7 @@ public sealed class PreferredNodeSpec : ClusterTest
     [InlineData("dead")]
     [InlineData("paused")]
     [InlineData("full")]
-    public async Task No_write_fails_or_counts_twice(string trouble)
+    public async Task The_client_moves_on_and_no_write_counts_twice(string trouble)
     {
         TakesLong();
         if (trouble == "full") OwnDisk.Require();
@@ -30,26 +30,50 @@ public sealed class PreferredNodeSpec : ClusterTest
             Handler = () => new CountingHandler(writes),
         });
         await client.Documents.PutAsync(Bucket, key, new Order(), cancel: Cancel);
-        await EditAsync(client, key);
-        writes.Take();
-        await EditAsync(client, key);
-        Assert.Equal(Writes, writes.Take());
+        var before = 0;
+
+        // A node that was slow just after its start is not preferred for a while.
+        await Eventually.EqualAsync(Writes, CountPreferredAsync, TimeSpan.FromMinutes(2), Cancel);
 
         if (trouble == "dead") await preferred.KillAsync();
         if (trouble == "paused") await preferred.PauseAsync();
         disk?.Leave(preferred, bytes: 0);
-        await EditAsync(client, key);
+        var uncertain = await EditAsync(client, key);
+
+        // Another node may pass one write on to the preferred node before it finds that node unreachable.
+        Assert.InRange(uncertain, 0, 1);
 
         // A node with a full disk still passes writes on.
         if (disk is null) Assert.InRange(writes.Take(), 0, Writes / 2);
-        Assert.Equal(3 * Writes, (await client.Documents.ReadAsync<Order>(Bucket, key, cancel: Cancel)).Value!.Views);
+        var order = await client.Documents.ReadAsync<Order>(Bucket, key, cancel: Cancel);
+        Assert.InRange(order.Value!.Views - before, Writes - uncertain, Writes);
         if (trouble == "paused") await preferred.ResumeAsync();
+
+        async Task<int> CountPreferredAsync(CancellationToken _)
+        {
+            Assert.Equal(0, await EditAsync(client, key));
+            before += Writes;
+            return writes.Take();
+        }
     }
 
-    private static async Task EditAsync(GossipClusterClient client, string key)
+    /// <summary>Returns the number of edits whose outcome is unknown.</summary>
+    private static async Task<int> EditAsync(GossipClusterClient client, string key)
     {
+        var uncertain = 0;
         for (var count = 0; count < Writes; count++)
-            await client.Documents.EditAsync<Order>(Bucket, key, order => order.Views++, cancel: Cancel);
+        {
+            try
+            {
+                await client.Documents.EditAsync<Order>(Bucket, key, order => order.Views++, cancel: Cancel);
+            }
+            catch (GossipClusterException failed) when (failed.MayHaveBeenApplied)
+            {
+                uncertain++;
+            }
+        }
+
+        return uncertain;
     }
 
     private static async Task<string> FindKeyOfAsync(ClusterNode node)
