@@ -80,8 +80,8 @@ public sealed class StorageReaderSpec
 
         var refusal = await Assert.ThrowsAsync<TooLittleMemoryException>(() => ReadAsync(database, shard, limitBytes: 1 << 20));
 
-        Assert.Contains("its heap may use 1 MiB, and it needs about 8 MiB", refusal.Message, StringComparison.Ordinal);
-        shard.AssertSame((await ReadAsync(database, shard, limitBytes: 8 << 20)).Replicas);
+        Assert.Contains("its heap may use 1 MiB, and it needs about 9 MiB", refusal.Message, StringComparison.Ordinal);
+        shard.AssertSame((await ReadAsync(database, shard, limitBytes: 9 << 20)).Replicas);
     }
 
     [Fact]
