@@ -94,19 +94,20 @@ public sealed class ColdSpec : ClusterTest
         var archive = new Archive();
         var node = (await FillAsync(archive, 1, Small))[0];
         await node.StopAsync();
-        await ChangeRowsAsync(node, $"UPDATE cold_rows SET bytes = zeroblob(100) WHERE instr(bytes, CAST('{Archive.MarkOf(0)}' AS BLOB))");
+        var ticket = await FindColdTicketAsync(node);
+        await ChangeRowsAsync(node, "UPDATE cold_rows SET bytes = zeroblob(100) WHERE number = (SELECT min(number) FROM cold_rows)");
         await node.RestartAsync();
         await node.WaitReadyAsync(Patience, Cancel);
 
         using var http = new HttpClient();
         http.DefaultRequestHeaders.Authorization = node.Token is { } token ? new("Bearer", token) : null;
-        using var answer = await http.GetAsync(new Uri(node.Url, archive.PathOf(0)), Cancel);
+        using var answer = await http.GetAsync(new Uri(node.Url, archive.PathOf(ticket)), Cancel);
 
         Assert.Equal(System.Net.HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-        Assert.Equal(200, (await node.GetAsync(archive.PathOf(1))).Status);
+        Assert.Equal(200, (await node.GetAsync(archive.PathOf((ticket + 1) % Tickets))).Status);
         await Eventually.TrueAsync(
             async cancel => (await GossipCli.RunAsync(node, ["doctor"], Patience, cancel)).Output is var told
-                && told.Contains("has lost the value of archive/b0/t0", StringComparison.Ordinal) ? null : told,
+                && told.Contains($"has lost the value of archive/b0/t{ticket}.", StringComparison.Ordinal) ? null : told,
             Patience,
             Cancel);
     }
@@ -164,13 +165,14 @@ public sealed class ColdSpec : ClusterTest
         TakesLong();
         var archive = new Archive();
         var cluster = await FillAsync(archive, 1, Small);
-        await archive.DeleteAsync(cluster, [0]);
-        Assert.Contains("values.db", FilesWith(cluster[0], Archive.MarkOf(0)));
+        var ticket = await FindColdTicketAsync(cluster[0]);
+        await archive.DeleteAsync(cluster, [ticket]);
+        Assert.Contains("values.db", FilesWith(cluster[0], Archive.MarkOf(ticket)));
 
         var purge = await GossipCli.RunAsync(cluster[0], ["purge"], TimeSpan.FromMinutes(8), Cancel);
 
         Assert.True(purge.ExitCode == 0, purge.Output + purge.Error);
-        Assert.Empty(FilesWith(cluster[0], Archive.MarkOf(0)));
+        Assert.Empty(FilesWith(cluster[0], Archive.MarkOf(ticket)));
         await archive.AssertWholeAsync(cluster[0]);
     }
 
@@ -224,9 +226,22 @@ public sealed class ColdSpec : ClusterTest
         }
     }
 
+    /// <summary>The ticket in the oldest row. The node chooses which tickets become cold.</summary>
+    private static async Task<int> FindColdTicketAsync(ClusterNode node)
+    {
+        await using var connection = ConnectionTo(node);
+        await connection.OpenAsync(Cancel);
+        await using var command = new SqliteCommand("SELECT bytes FROM cold_rows ORDER BY number LIMIT 1", connection);
+        var row = Encoding.Latin1.GetString((byte[])(await command.ExecuteScalarAsync(Cancel))!);
+        return All.Single(ticket => row.Contains(Archive.MarkOf(ticket), StringComparison.Ordinal));
+    }
+
+    private static SqliteConnection ConnectionTo(ClusterNode node) =>
+        new($"Data Source={Path.Combine(node.DataFolder, "values.db")};Pooling=False");
+
     private static async Task ChangeRowsAsync(ClusterNode node, string sql)
     {
-        await using var connection = new SqliteConnection($"Data Source={Path.Combine(node.DataFolder, "values.db")};Pooling=False");
+        await using var connection = ConnectionTo(node);
         await connection.OpenAsync(Cancel);
         await using var command = new SqliteCommand(sql, connection);
         Assert.True(await command.ExecuteNonQueryAsync(Cancel) > 0, $"No row has changed: {sql}");
