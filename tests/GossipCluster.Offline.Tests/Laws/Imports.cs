@@ -15,7 +15,9 @@ internal static class Imports
             Nesting.Root => document,
             Nesting.Element => document["parts"]![0],
             Nesting.Entry => document["parts"]!["a"],
-            _ => document["part"],
+
+            // Options can leave out a struct that has its default value.
+            _ => document["part"] ??= new JsonObject(),
         })!.AsObject();
         foreach (var (name, value) in holder.Where(member => member.Key is not ("$type" or "id")).ToList())
         {
