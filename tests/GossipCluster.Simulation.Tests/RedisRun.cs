@@ -3,6 +3,7 @@ using System.Text;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
+using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Redis;
 using GossipCluster.Simulation.Tests.Checks;
@@ -59,6 +60,9 @@ internal sealed class RedisRun : ISeededRun
             Replica = new() { SliceBytes = SimPlan.SliceBytesOf(seed) }, Replication = new(),
         };
         _world = new Simulation(_hasFaults ? plan : withoutFaults, trace);
+
+        // A disk that does not deliver a row is a fault too.
+        foreach (var node in _world.Nodes.Where(_ => !_hasFaults)) node.LoadTime = TimeSpan.FromMilliseconds(2);
     }
 
     public Simulation World => _world;
@@ -75,6 +79,9 @@ internal sealed class RedisRun : ISeededRun
         }
 
         _world.Quiesce();
+
+        // A load that began before the end of the faults can still hang.
+        if (_world.Plan.Cools) _world.Advance(RowLoads.Patience);
         foreach (var node in _world.Nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
         foreach (var read in _reads.Where(read => IsAnswered(read.Op)))
         {
