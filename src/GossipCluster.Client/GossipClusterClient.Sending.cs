@@ -19,8 +19,9 @@ public sealed partial class GossipClusterClient
     private static readonly TimeSpan RetryStep = TimeSpan.FromMilliseconds(25);
 
     private async Task<HttpResponseMessage> SendAsync(
-        HttpMethod method, string pathAndQuery, string? body, string? context, bool repeatable, CancellationToken cancel, HttpCompletionOption completion = HttpCompletionOption.ResponseContentRead,
-        bool makesId = false, Guid? id = null, WriteOptions? conditions = null, bool onlyReads = false, TimeSpan wait = default)
+        HttpMethod method, string pathAndQuery, string? body, string? context, bool repeatable, CancellationToken cancel,
+        HttpCompletionOption completion = HttpCompletionOption.ResponseContentRead, bool makesId = false, Guid? id = null,
+        WriteOptions? conditions = null, bool onlyReads = false, TimeSpan wait = default)
     {
         onlyReads |= method == HttpMethod.Get;
         RequireHeader(context, "context");
@@ -35,6 +36,7 @@ public sealed partial class GossipClusterClient
         var tried = new List<NodeRotation.Node>();
         var failures = new FailedAttempts();
         var mayBeDone = false;
+        NodeRotation.Node? again = null;
         var attempts = _nodes.Count == 1 && pathAndQuery != ReadyPath ? Options.SingleAddressAttempts : _nodes.Count;
         while (true)
         {
@@ -42,7 +44,8 @@ public sealed partial class GossipClusterClient
             if (wait > TimeSpan.Zero) deadline.CancelAfter(timeLimit);
 
             var repeats = _nodes.Count == 1 ? tried.Count : 0;
-            var node = _nodes.Next(repeats > 0 ? [] : tried, _hints?.For(pathAndQuery, onlyReads) ?? 0);
+            var node = again ?? _nodes.Next(repeats > 0 ? [] : tried, _hints?.For(pathAndQuery, onlyReads) ?? 0);
+            again = null;
             tried.Add(node);
             var isLast = tried.Count == attempts;
             var mayWait = !failures.HasAnswer && (isLast || node.SeemsSlow);
@@ -65,12 +68,22 @@ public sealed partial class GossipClusterClient
                 var isNewTime = _clock.Note(response.Headers.Date);
                 if (isOwnId && id is not null && !mayBeDone && await IsTooOldAsync(response, deadline.Token))
                 {
-                    // Nothing was done yet. If this machine's clock was wrong, the answer has the right time. If the clocks of the nodes differ, no id suits them all: then
-                    // the write is sent without one, and not repeated.
+                    // Nothing was done yet. If this machine's clock was wrong, the answer has the right time. If the clocks of the
+                    // nodes differ, no id suits them all: then the write is sent without one, and not repeated.
                     response.Dispose();
                     (id, makesId) = (makesId && isNewTime ? _clock.NewId() : null, false);
                     repeatable = id is not null;
                     tried.Remove(node);
+                    continue;
+                }
+
+                if (repeatable && id is not null && !mayBeDone && await HasLostCoordinatorAsync(response, deadline.Token))
+                {
+                    // This node is healthy. Unlike the others, it surely knows which node to leave out now.
+                    using (response) failures.Add(NotDone(response, await Problem.OfAsync(response, deadline.Token)));
+                    mayBeDone = true;
+                    tried.RemoveAt(tried.Count - 1);
+                    again = node;
                     continue;
                 }
 
@@ -120,6 +133,9 @@ public sealed partial class GossipClusterClient
     private static async Task<bool> DidNothingAsync(HttpResponseMessage response, string path, CancellationToken cancel) =>
         response.StatusCode == HttpStatusCode.ServiceUnavailable
         && (path == ReadyPath || (await Problem.OfAsync(response, cancel)).Title == Problem.Unavailable);
+
+    private static async Task<bool> HasLostCoordinatorAsync(HttpResponseMessage response, CancellationToken cancel) =>
+        response.StatusCode == HttpStatusCode.ServiceUnavailable && (await Problem.OfAsync(response, cancel)).IsCoordinatorLost;
 
     private static bool IsNotConnected(Exception failed) => (failed as HttpRequestException)?.HttpRequestError
         is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError or HttpRequestError.SecureConnectionError;

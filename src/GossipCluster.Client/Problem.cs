@@ -58,6 +58,9 @@ internal sealed record Problem(string? Title, string Sentence)
     /// <summary>True if the node says that it has not applied the write, although the title leaves that open.</summary>
     public bool IsUnapplied { get; private init; }
 
+    /// <summary>True if the node has passed the write to another one, which then became unreachable.</summary>
+    public bool IsCoordinatorLost { get; private init; }
+
     /// <summary>True if a key does not exist. Servers that do not send problem details say that in a JSON body.</summary>
     public bool IsMissingKey => Title == NotFound || (Title is null && Sentence.Contains("\"notfound\"", StringComparison.Ordinal));
 
@@ -78,6 +81,7 @@ internal sealed record Problem(string? Title, string Sentence)
                 IsSoldOut = TextOf(json.RootElement, "stock") == "sold-out",
                 MissingIndex = TextOf(json.RootElement, "title") == NoSuchIndex ? TextOf(json.RootElement, "index") : null,
                 IsOverBudget = TextOf(json.RootElement, "title") == NoSuchIndex && json.RootElement.TryGetProperty("budget", out _),
+                IsCoordinatorLost = TextOf(json.RootElement, "coordinator") == "lost",
                 IsUnapplied = json.RootElement.ValueKind == JsonValueKind.Object
                     && json.RootElement.TryGetProperty("applied", out var applied) && applied.ValueKind == JsonValueKind.False,
             };

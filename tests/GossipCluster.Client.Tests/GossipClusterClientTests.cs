@@ -182,6 +182,25 @@ public sealed class GossipClusterClientTests
         Assert.Equal((mayHaveBeenApplied, TimeSpan.FromSeconds(2)), (failed.MayHaveBeenApplied, failed.RetryAfter));
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_write_whose_coordinator_was_lost_is_repeated_once_with_its_id_on_the_same_node(int losses)
+    {
+        const string Lost = """{"title":"quorum-not-reached","status":503,"detail":"request timed out","coordinator":"lost"}""";
+        var lost = ScriptedServer.Answer("503 Service Unavailable", Lost, "application/problem+json", "Retry-After: 1\r\n");
+        await using var server = new ScriptedServer(lost, losses == 2 ? lost : ScriptedServer.Answer("200 OK", "{}", "application/json"));
+        await using var other = new ScriptedServer();
+        using var client = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [new(server.Url), new(other.Url)] });
+
+        var failed = await Record.ExceptionAsync(() => client.Counters.IncrementAsync("pages", "home", cancel: Cancel));
+
+        Assert.Equal(losses == 2 ? true : null, (failed as GossipClusterException)?.MayHaveBeenApplied);
+        var ids = server.Requests.Select(request => request.Split("Idempotency-Key: ")[1][..36]).ToList();
+        Assert.Equal([ids[0], ids[0]], ids);
+        Assert.Empty(other.Requests);
+    }
+
     [Fact]
     public async Task The_problem_title_distinguishes_a_missing_key_from_an_unknown_bucket_type()
     {

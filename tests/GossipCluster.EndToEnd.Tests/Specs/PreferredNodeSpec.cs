@@ -38,42 +38,26 @@ public sealed class PreferredNodeSpec : ClusterTest
         if (trouble == "dead") await preferred.KillAsync();
         if (trouble == "paused") await preferred.PauseAsync();
         disk?.Leave(preferred, bytes: 0);
-        var uncertain = await EditAsync(client, key);
-
-        // Another node may pass one write on to the preferred node before it finds that node unreachable.
-        Assert.InRange(uncertain, 0, 1);
+        await EditAsync(client, key);
 
         // A node with a full disk still passes writes on.
         if (disk is null) Assert.InRange(writes.Take(), 0, Writes / 2);
         var order = await client.Documents.ReadAsync<Order>(Bucket, key, cancel: Cancel);
-        Assert.InRange(order.Value!.Views - before, Writes - uncertain, Writes);
+        Assert.Equal(before + Writes, order.Value!.Views);
         if (trouble == "paused") await preferred.ResumeAsync();
 
         async Task<int> CountPreferredAsync(CancellationToken _)
         {
-            Assert.Equal(0, await EditAsync(client, key));
+            await EditAsync(client, key);
             before += Writes;
             return writes.Take();
         }
     }
 
-    /// <summary>Returns the number of edits whose outcome is unknown.</summary>
-    private static async Task<int> EditAsync(GossipClusterClient client, string key)
+    private static async Task EditAsync(GossipClusterClient client, string key)
     {
-        var uncertain = 0;
         for (var count = 0; count < Writes; count++)
-        {
-            try
-            {
-                await client.Documents.EditAsync<Order>(Bucket, key, order => order.Views++, cancel: Cancel);
-            }
-            catch (GossipClusterException failed) when (failed.MayHaveBeenApplied)
-            {
-                uncertain++;
-            }
-        }
-
-        return uncertain;
+            await client.Documents.EditAsync<Order>(Bucket, key, order => order.Views++, cancel: Cancel);
     }
 
     private static async Task<string> FindKeyOfAsync(ClusterNode node)

@@ -108,7 +108,7 @@ internal struct CoordinatorChoice(Candidates candidates, ReachableNodes reachabl
     {
         if (!WaitsFor(node)) return null;
         _forwarded &= ~node;
-        _uncertain ??= new WriteOutcome.TimedOut(0);
+        _uncertain ??= new WriteOutcome.TimedOut(0) { IsCoordinatorLost = true };
         _lostBeginBy = _beginBy;
         if (_forwarded != 0) return null;
         return options.Repeatable ? Choose(now) : WriteEffect.Answer(_uncertain);

@@ -92,6 +92,9 @@ public abstract record WriteReply
     {
         /// <summary>True if this was known before the write began, so that no node has applied it.</summary>
         public bool IsUnapplied { get; init; }
+
+        /// <inheritdoc cref="WriteOutcome.TimedOut.IsCoordinatorLost"/>
+        public bool IsCoordinatorLost { get; init; }
     }
 
     /// <summary>

@@ -43,7 +43,8 @@ internal static class WriteReplies
             $"{RefusalSentences.Of(unmet, write, shard)}. "
                 + (shard.DiskTakesWrites ? "Run gossip doctor to see which one." : shard.DiskTrouble)),
         WriteOutcome.Unsatisfied unmet => new WriteReply.Unsatisfied(RefusalSentences.Of(unmet, write, shard)),
-        WriteOutcome.TimedOut => new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence),
+        WriteOutcome.TimedOut late =>
+            new WriteReply.Unsatisfied(WriteOutcome.TimedOut.Sentence) { IsCoordinatorLost = late.IsCoordinatorLost },
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.StorageUnavailable } => new WriteReply.Unavailable($"No disk accepts the write. {shard.DiskTrouble}".TrimEnd(), RetryAfter),
         WriteOutcome.NoCoordinator { LastRefusal: RefusalReason.NotSynced } when write is CommandRead && shard.IsFull =>
             new WriteReply.Unavailable("The copies of this key differ, and memory or disks are full. Run gossip doctor.", RetryAfter),

@@ -37,6 +37,9 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
     /// <summary>True if the write was not applied, although <see cref="Title"/> leaves that open.</summary>
     public bool IsUnapplied { get; init; }
 
+    /// <summary>True if this node has lost the node that it passed the write to. A client can repeat the write here at once.</summary>
+    public bool IsCoordinatorLost { get; init; }
+
     /// <summary>True if the message contains no text from the client, so that it may keep its line breaks.</summary>
     public bool IsVerbatim { get; init; }
 
@@ -118,8 +121,12 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
             when write.Operation.WithoutConditions() is Operation.Delete or Operation.Touch or EditDocument =>
             NotFound(write.Type),
         WriteReply.Refused refused => Of(refused.Error),
-        WriteReply.Unsatisfied unsatisfied =>
-            Again("quorum-not-reached", unsatisfied.Sentence) with { IsCounted = true, IsUnapplied = unsatisfied.IsUnapplied },
+        WriteReply.Unsatisfied unsatisfied => Again("quorum-not-reached", unsatisfied.Sentence) with
+        {
+            IsCounted = true,
+            IsUnapplied = unsatisfied.IsUnapplied,
+            IsCoordinatorLost = unsatisfied.IsCoordinatorLost,
+        },
         WriteReply.Unavailable unavailable => Unavailable(unavailable.Sentence, unavailable.RetryAfter) with { IsCounted = true },
         _ => throw new System.Diagnostics.UnreachableException(reply.GetType().Name),
     };
@@ -193,6 +200,7 @@ internal sealed record Refusal(int Status, string Title, string Sentence) : IRes
         if (Index is not null) json.Name("index"u8).String(Index);
         if (Budget is { } budget) json.Name("budget"u8).Number(budget);
         if (IsUnapplied) json.Name("applied"u8).Raw("false"u8);
+        if (IsCoordinatorLost) json.Name("coordinator"u8).String("lost");
         return Encoding.UTF8.GetString(json.Raw("}"u8).Written.Span);
     }
 }
