@@ -9,12 +9,12 @@ public sealed class ColdMutantTests
     [InlineData(ColdMutant.CoolsChangedKey, 0)]
     [InlineData(ColdMutant.SweepsBeforeSnapshot, 1)]
     [InlineData(ColdMutant.SweepsUnderFrozenState, 24)]
-    [InlineData(ColdMutant.UnreadableIsEmpty, 2)]
+    [InlineData(ColdMutant.UnreadableIsEmpty, 4)]
     [InlineData(ColdMutant.CacheSurvivesRenaming, 1)]
     [InlineData(ColdMutant.ReplacesLostByOlder, 43)]
-    [InlineData(ColdMutant.StubLosesNotes, 4)]
-    [InlineData(ColdMutant.StubLosesEnd, 223)]
-    [InlineData(ColdMutant.ReusesRowNumbers, 9)]
+    [InlineData(ColdMutant.StubLosesNotes, 7)]
+    [InlineData(ColdMutant.StubLosesEnd, 448)]
+    [InlineData(ColdMutant.ReusesRowNumbers, 13)]
     public void The_simulator_detects_each_broken_rule(ColdMutant mutant, int known) => Seeds.AssertAny(known, seed =>
     {
         var plan = SimPlan.Of(seed) with { Cools = true, DamagesRows = mutant == ColdMutant.ReplacesLostByOlder };

@@ -3,7 +3,6 @@ using System.Text;
 using GossipCluster.Core.Cluster.Placement;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Requests;
 using GossipCluster.Redis;
 using GossipCluster.Simulation.Tests.Checks;
@@ -79,9 +78,6 @@ internal sealed class RedisRun : ISeededRun
         }
 
         _world.Quiesce();
-
-        // A load that began before the end of the faults can still hang.
-        if (_world.Plan.Cools) _world.Advance(RowLoads.Patience);
         foreach (var node in _world.Nodes) Check.That(!node.HasRequests, $"{node.Name} has not answered all requests");
         foreach (var read in _reads.Where(read => IsAnswered(read.Op)))
         {

@@ -22,7 +22,7 @@ internal sealed partial class Scenario
     public Scenario(
         Mutant mutant, int nodes, int n, int logEntriesMax = 1000, int logDeltaBytesMax = 1 << 20, int partBytesMax = 64 << 10,
         bool isWatched = false, bool expires = false, int deferredMax = 1000, int? members = null, TimeSpan? turnTime = null,
-        bool sendsEarly = true, bool hasOlderCounters = false, bool usesCovers = false)
+        bool sendsEarly = true, bool hasOlderCounters = false, bool usesCovers = false, string? diskType = null)
     {
         _world = new Simulation(PlanOf(nodes, n) with
         {
@@ -36,6 +36,8 @@ internal sealed partial class Scenario
             TurnTime = turnTime,
             SendsEarly = sendsEarly,
             HasOlderCounters = hasOlderCounters,
+            Cools = diskType is not null,
+            DiskType = diskType,
         });
         Begin();
     }

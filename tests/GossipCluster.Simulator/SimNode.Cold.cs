@@ -44,7 +44,9 @@ internal sealed partial class SimNode
         var numbers = load.Numbers;
         if (isFaulty && world.Plan.DamagesRows && ColdRandom.Next(20) == 0) Disk.Rows.Damaged.Add(numbers[0]);
 
-        Later(LoadTime ?? TimeSpan.FromMilliseconds(ColdRandom.NextDouble() * milliseconds), () =>
+        var time = LoadTime ?? TimeSpan.FromMilliseconds(ColdRandom.NextDouble() * milliseconds);
+        if (isFaulty) world.NoteFaultyLoad(time);
+        Later(time, () =>
         {
             world.Trace($"{Name} {(fails ? "cannot load" : "loads")} {string.Join(' ', load.Entries.Select(entry => entry.Key))}");
             Do(shard => shard.Parts.Rows.End(load, Array.ConvertAll(numbers, number => fails ? default : ReadRow(number))));

@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Shards;
 using GossipCluster.Core.Shards.Consensus;
 using GossipCluster.Core.Shards.Hosting;
@@ -22,7 +23,7 @@ internal sealed partial class SimNode
         var decidingRules = new Decisions.SimDecidingRules(deciding);
         var features = world.Plan.Replica.Features.With(world.Plan.Buckets ?? decidingRules.Buckets);
         foreach (var rules in SimFeature.Current.RulesFor(world)) features = features.With(rules);
-        var coldRules = new Cold.SimColdRules(world.Plan.ColdMutant, world.ColdRandom);
+        var coldRules = world.Plan.DiskType is null ? new Cold.SimColdRules(world.Plan.ColdMutant, world.ColdRandom) : ColdRules.Default;
         var ofReplicas = world.Plan.Replica with { Features = features, ColdRules = coldRules };
         var rowFile = world.Plan.Cools ? Disk.Rows : null;
         var options = world.Plan.Shard with

@@ -97,6 +97,7 @@ internal sealed partial class SimNode(Simulation world, NodeName name)
             Indexes = [.. world.Indexes],
             FirstRegion = $"r{world.DefaultHomeIn(View)}",
             EvictingTypes = ["caches", nameof(Core.Data.Items.DataType.Set)],
+            DiskTypes = world.Plan.DiskType is { } onDisk ? [onDisk] : [],
             HasLeft = !Ring.Contains(Name),
             Priorities = world.Plan.Priorities,
             RetryWindow = world.Plan.RetryWindow ?? TimeSpan.FromMinutes(5),

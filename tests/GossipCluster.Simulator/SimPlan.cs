@@ -104,6 +104,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>True if nodes write snapshots at random moments, in which random keys become cold. Their loads are late or fail.</summary>
     public bool Cools { get; init; }
 
+    /// <summary>If not null, only keys of this bucket type become cold, and only when they would on a real node.</summary>
+    public string? DiskType { get; init; }
+
     /// <summary>True if some rows of cold keys stay unreadable until the faults end.</summary>
     public bool DamagesRows { get; init; }
 

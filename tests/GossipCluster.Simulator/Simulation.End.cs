@@ -14,6 +14,8 @@ internal sealed partial class Simulation
     private static readonly TimeSpan RequestsEndWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WatcherPatience = TimeSpan.FromSeconds(60);
 
+    private TimeSpan _faultyLoadsEnd;
+
     /// <summary>In virtual time. A broken sync ends only after its patience, which the fast schedule hardly shortens.</summary>
     private TimeSpan ConvergenceMax => TimeSpan.FromSeconds(Plan.Shard.Repair.SyncInterval < TimeSpan.FromSeconds(1) ? 15 : 30);
 
@@ -58,10 +60,16 @@ internal sealed partial class Simulation
         foreach (var node in _nodes) node.Start();
         Advance(TimeSpan.FromMilliseconds(Plan.DelayMax));
         foreach (var node in _nodes) node.See(Rings.Count - 1);
+
+        // A load that began during the faults can still hang or fail.
+        if (_faultyLoadsEnd > Now) Advance(_faultyLoadsEnd - Now);
         Converge();
         AdvanceUntil(() => !_nodes.Any(node => node.HasRequests), RequestsEndWithin);
         Converge();
     }
+
+    /// <summary>A load of rows will end after this time, and perhaps fail.</summary>
+    public void NoteFaultyLoad(TimeSpan time) => _faultyLoadsEnd = Now + time > _faultyLoadsEnd ? Now + time : _faultyLoadsEnd;
 
     /// <summary>Waits until the shards' own schedules have made all copies equal. The run starts no sync itself.</summary>
     public void Converge()

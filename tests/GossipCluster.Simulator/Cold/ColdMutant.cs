@@ -46,6 +46,8 @@ internal sealed class SimColdRules(ColdMutant mutant, Random random) : ColdRules
 
     public override ItemTree? Unreadable => mutant == ColdMutant.UnreadableIsEmpty ? ItemTree.Empty : null;
 
+    public override bool Cools(bool needsMemory) => random.Next(8) > 0;
+
     public override bool IsForDisk(Key key, ImmutableArray<string> types) => random.Next(4) > 0;
 
     public override bool MayCool(bool isUnchanged) => isUnchanged || mutant == ColdMutant.CoolsChangedKey;

@@ -12,6 +12,9 @@ internal class ColdRules
     /// <summary>A smaller key takes hardly more memory than its stub.</summary>
     public virtual int RowBytesMin => 256;
 
+    /// <summary>A snapshot makes keys cold only to free memory.</summary>
+    public virtual bool Cools(bool needsMemory) => needsMemory;
+
     /// <summary>Only the keys of some bucket types become cold.</summary>
     public virtual bool IsForDisk(Key key, ImmutableArray<string> types) =>
         !types.IsEmpty && types.Contains(key.Type, StringComparer.Ordinal);

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace GossipCluster.Core.Data.Items;
 
 /// <summary>A sum for each bucket type. A replica has few types, so this is a list.</summary>
@@ -21,8 +23,16 @@ internal sealed class TypeSums
         _sums.Add(new Sum(key.Type, type.ToArray()) { Total = amount });
     }
 
-    public long Of(IReadOnlyCollection<string> types) =>
-        _sums.Where(sum => types.Contains(sum.Type, StringComparer.Ordinal)).Sum(sum => sum.Total);
+    public long Of(ImmutableArray<string> types)
+    {
+        var total = 0L;
+        foreach (var sum in _sums)
+        {
+            if (types.Contains(sum.Type, StringComparer.Ordinal)) total += sum.Total;
+        }
+
+        return total;
+    }
 
     private sealed record Sum(string Type, byte[] TypeBytes)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using GossipCluster.Core.Data.Items;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Slicing;
@@ -15,7 +16,7 @@ internal sealed class Cooling(PendingChanges pending, CleanupQueues queues, Inco
     public long ColdBytes => _durable.Keys.ColdBytes + incoming.Keys.ColdBytes;
 
     /// <summary>About the memory that a snapshot would free, if these bucket types are on disk.</summary>
-    public long BytesOf(IReadOnlyCollection<string> types) => _durable.Keys.FittingBytes.Of(types) + incoming.Keys.FittingBytes.Of(types);
+    public long BytesOf(ImmutableArray<string> types) => _durable.Keys.FittingBytes.Of(types) + incoming.Keys.FittingBytes.Of(types);
 
     /// <summary>Returns the stub for the items of a frozen key; null if they must stay in memory.</summary>
     /// <param name="entry">The key.</param>

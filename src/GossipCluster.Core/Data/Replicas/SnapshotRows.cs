@@ -5,8 +5,8 @@ namespace GossipCluster.Core.Data.Replicas;
 /// <summary>The rows of one snapshot. Its new rows take effect when the snapshot is complete.</summary>
 /// <param name="cooling">That of the replica.</param>
 /// <param name="set">The number of the snapshot. The numbers of its new rows begin with it.</param>
-/// <param name="isForDisk">Chooses the keys that shall become cold.</param>
-internal sealed class SnapshotRows(Cooling cooling, long set, Func<Key, bool> isForDisk)
+/// <param name="isForDisk">Chooses the keys that shall become cold; null if none shall.</param>
+internal sealed class SnapshotRows(Cooling cooling, long set, Func<Key, bool>? isForDisk)
 {
     private const int IndexBits = 24;
 
@@ -23,13 +23,16 @@ internal sealed class SnapshotRows(Cooling cooling, long set, Func<Key, bool> is
 
     public long Set => set;
 
+    /// <summary>False if the snapshot writes no new rows.</summary>
+    public bool Cools => isForDisk is not null;
+
     /// <summary>Rows of later snapshots have at least this number.</summary>
     public static long EndOf(long set) => (set + 1) << IndexBits;
 
     /// <summary>Gives a frozen key a row, and returns its stub; null if the key stays in memory.</summary>
     public Stub? TryAdd(KeyEntry entry, ReplicaTable names)
     {
-        if (_next == EndOf(set) || !isForDisk(entry.Key)) return null;
+        if (_next == EndOf(set) || isForDisk?.Invoke(entry.Key) != true) return null;
         if (cooling.StubOf(entry, _next, names) is not { } stub)
         {
             StayingBytes += entry.ByteCount;

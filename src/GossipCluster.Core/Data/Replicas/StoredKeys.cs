@@ -43,7 +43,7 @@ internal sealed class StoredKeys(DurableState durable, ReplicaTable names, ulong
         foreach (var bucket in buckets)
         {
             List<(Key, ItemTree)> stubs = [];
-            foreach (var entry in rows is null ? [] : bucket.Fitting(durable.Cold))
+            foreach (var entry in rows is { Cools: true } ? bucket.Fitting(durable.Cold) : [])
             {
                 if (rows!.TryAdd(entry, names) is not { } stub) continue;
 

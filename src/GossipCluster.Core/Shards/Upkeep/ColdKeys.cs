@@ -11,6 +11,10 @@ namespace GossipCluster.Core.Shards.Upkeep;
 /// </code>
 /// A write brings its key into memory, and only a snapshot moves it out. So a start needs no more memory than the running node had. The
 /// stubs in memory are always among those of the last complete snapshot, and that snapshot alone says which rows must stay.
+/// <para>
+/// A snapshot moves values out only if they take too much memory. Otherwise keys that are written often would get a row at each
+/// snapshot, and their dead rows would ask for the next one.
+/// </para>
 /// </remarks>
 internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, SlicedWork work, RowLoads loads) : ShardPart
 {
@@ -22,22 +26,25 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
     private const int DeadPart = 4;
     private const int DeadBytesMin = 4 << 20;
 
-    private const int CommittedBytesPerCheck = 256 << 10;
+    private const int GrownBytesPerCheck = 256 << 10;
 
     private readonly Dictionary<HostedReplica, Progress> _progress = [];
-    private long _committedBytes;
+    private long _grownBytes;
 
     /// <summary>A snapshot begins. Null if this node keeps all values in memory.</summary>
     public SnapshotRows? Begin(HostedReplica hosted, long set)
     {
         if (shard.Options.Replica.RowFile is null) return null;
 
+        var progress = ProgressOf(hosted);
+        var rules = shard.Options.Replica.ColdRules;
+        var cools = hosted.Protocol.IsPrimary && rules.Cools(needsMemory: progress.MustCool || HasTooManyValues());
+
         // This snapshot would not know a stub that came later.
-        ProgressOf(hosted).Cooling = null;
-        ProgressOf(hosted).IsSaving = true;
+        progress.Cooling = null;
+        progress.IsSaving = true;
         var types = shard.View.DiskTypes;
-        var isPrimary = hosted.Protocol.IsPrimary;
-        return new SnapshotRows(hosted.Replica.Cooling, set, key => isPrimary && shard.Options.Replica.ColdRules.IsForDisk(key, types));
+        return new SnapshotRows(hosted.Replica.Cooling, set, cools ? key => rules.IsForDisk(key, types) : null);
     }
 
     /// <summary>A snapshot and its rows are on disk.</summary>
@@ -45,7 +52,12 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
     {
         var progress = ProgressOf(hosted);
         progress.IsSaving = false;
-        progress.StayingBytes = rows.StayingBytes;
+        if (rows.Cools)
+        {
+            progress.StayingBytes = rows.StayingBytes;
+            progress.MustCool = false;
+        }
+
         progress.StoredBytes = hosted.Replica.Cooling.ColdBytes + rows.Written.Sum(written => (long)written.Stub.ItemBytes);
         progress.Unswept = rows;
         progress.Cooling = rows;
@@ -60,10 +72,12 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
     {
         if (shard.View.DiskTypes.IsEmpty) return;
 
-        // A small change can bring a large key into memory.
-        foreach (var change in batch.Changes.Values) _committedBytes += change.Tree.ByteCount;
-        _committedBytes += batch.HeapBytes;
-        if (_committedBytes >= CommittedBytesPerCheck) Balance();
+        // Not the size of the batch, because a small change can bring a large key into memory.
+        var progress = ProgressOf(hosted);
+        var bytes = hosted.Replica.Cooling.BytesOf(shard.View.DiskTypes);
+        _grownBytes += Math.Max(0, bytes - progress.ValueBytes);
+        progress.ValueBytes = bytes;
+        if (_grownBytes >= GrownBytesPerCheck) Balance();
     }
 
     public override void Check()
@@ -102,6 +116,7 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
         if (progress.Cooling == rows) progress.Cooling = null;
         rows.Written.Clear();
         rows.Written.TrimExcess();
+        progress.ValueBytes = hosted.Replica.Cooling.BytesOf(shard.View.DiskTypes);
         Balance();
     }
 
@@ -120,24 +135,37 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
     /// <summary>Shares the memory for values between those that have no row yet and the cache, and asks for a snapshot if needed.</summary>
     private void Balance()
     {
-        _committedBytes = 0;
+        _grownBytes = 0;
         if (shard.Options.Replica.RowFile is null) return;
 
         var warmBytes = replicas.All.Sum(WarmBytesOf);
-        var valueBytesMax = ValueBytesMax(heldBytes: warmBytes + loads.Cache.Bytes);
+        var valueBytesMax = ValueBytesMax(warmBytes);
         loads.Cache.Trim(Math.Max(valueBytesMax / 4, valueBytesMax - warmBytes));
 
         var liveBytes = replicas.All.Sum(hosted => hosted.Replica.Cooling.ColdBytes);
         var hasManyDead = replicas.All.Sum(DeadBytesOf) > (liveBytes / DeadPart) + (DeadBytesMin / shard.Count);
-        if (warmBytes > valueBytesMax / 2) shard.Effects.AskForSnapshot(replicas.All.MaxBy(WarmBytesOf)!.Address);
+        if (HasTooManyValues()) AskToCool(replicas.All.MaxBy(WarmBytesOf)!);
         else if (hasManyDead) shard.Effects.AskForSnapshot(replicas.All.MaxBy(DeadBytesOf)!.Address);
     }
 
-    private long ValueBytesMax(long heldBytes)
+    private void AskToCool(HostedReplica hosted)
+    {
+        ProgressOf(hosted).MustCool = true;
+        shard.Effects.AskForSnapshot(hosted.Address);
+    }
+
+    /// <summary>The other half is for the cache, and for the writes that come while a snapshot is written.</summary>
+    private bool HasTooManyValues()
+    {
+        var warmBytes = replicas.All.Sum(WarmBytesOf);
+        return warmBytes > ValueBytesMax(warmBytes) / 2;
+    }
+
+    private long ValueBytesMax(long warmBytes)
     {
         var memory = shard.Memory;
         var freeBytes = (long)(HeapShare * memory.LimitBytes) - memory.UsedBytes;
-        var wanted = heldBytes + (freeBytes / shard.Count);
+        var wanted = warmBytes + loads.Cache.Bytes + (freeBytes / shard.Count);
         return Math.Clamp(wanted, memory.ValueBytesMin / shard.Count, memory.LimitBytes / MostPart / shard.Count);
     }
 
@@ -161,6 +189,12 @@ internal sealed class ColdKeys(ShardContext shard, HostedReplicas replicas, Slic
     /// <summary>What the last complete snapshot of a replica has left.</summary>
     private sealed class Progress
     {
+        /// <summary>The size of the values in memory, after its cooling or a later commit.</summary>
+        public long ValueBytes { get; set; }
+
+        /// <summary>True if the next one was requested to free memory.</summary>
+        public bool MustCool { get; set; }
+
         /// <summary>True while the next one is being written.</summary>
         public bool IsSaving { get; set; }
 
