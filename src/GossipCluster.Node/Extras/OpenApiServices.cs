@@ -18,7 +18,8 @@ internal static partial class OpenApiServices
             {
                 Title = "GossipCluster",
                 Version = "v1",
-                Description = "A leaderless store of conflict-free replicated data types (CRDTs). The HTTP API is compatible with the data types of Riak. docs/develop/http.md explains all resources.",
+                Description = "A leaderless store of conflict-free replicated data types (CRDTs). "
+                    + "The HTTP API is compatible with the data types of Riak. docs/develop/http.md explains the resources for data.",
             };
             document.Tags = OpenApi.Sections
                 .Select(section => new OpenApiTag { Name = section.Name, Description = section.Description }).ToHashSet();

@@ -117,7 +117,9 @@ internal sealed class Keyspace(NodeStore store, ClusterDirectory directory, Http
         var type = directory.Find(offered.Name)!;
         var properties = directory.PropertiesOf(type, bucket);
         var badType = Resolve(type, properties.Quorums, out var read, out var write);
-        var (commands, count, isShort) = (new WriteCommand[groups.Length], 0, !memory.TakesData);
+        var commands = new WriteCommand[groups.Length];
+        var count = 0;
+        var isShort = !memory.TakesData;
         foreach (var group in groups)
         {
             if (isShort && group.Grows) group.Fail(RedisMemory.RefusalIn(memory).Message);

@@ -50,7 +50,9 @@ internal sealed class SnapshotInProgress(ReplicaAddress replica, long set, IActo
         _hash.Add(bytes);
         Bytes += bytes.Length;
         NextIndex++;
-        (HasAllChunks, Owner, Deadline) = (chunk.IsLast, sender, null);
+        HasAllChunks = chunk.IsLast;
+        Owner = sender;
+        Deadline = null;
         return Row = new SnapshotRow(RowNames.Chunk(Set, chunk.Index), bytes);
     }
 

@@ -220,7 +220,14 @@ internal sealed class StorageActor : ReceiveActor, IWithTimers
         if (before.Room == DiskRoom.Enough && _health.Room != DiskRoom.Enough)
             _log.Warning("The disk is almost full, so the node refuses writes that add data. Delete keys, or give it a larger disk");
         if (_health.State.TakesWrites && !before.TakesWrites) _log.Info("The disk takes writes again.");
-        else if (!_health.State.TakesWrites && before.TakesWrites) _log.Warning("Writes are refused. {Sentence} Other nodes take them meanwhile. Check the disk: free space, other programs that use it, and the kernel log", _health.State.Sentence);
+        else if (!_health.State.TakesWrites && before.TakesWrites)
+        {
+            _log.Warning(
+                "Writes are refused. {Sentence} Other nodes take them meanwhile. "
+                    + "Check the disk: free space, other programs that use it, and the kernel log",
+                _health.State.Sentence);
+        }
+
         Context.System.EventStream.Publish(_health.State);
     }
 

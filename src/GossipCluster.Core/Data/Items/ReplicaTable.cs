@@ -30,7 +30,10 @@ public sealed class ReplicaTable
     /// <summary>Creates a table that shares its slots with another one, and has a copy of its renamings.</summary>
     internal ReplicaTable(ReplicaTable other)
     {
-        (_ids, _slots, _alone, RenamingCount) = (other._ids, other._slots, other._alone, other.RenamingCount);
+        _ids = other._ids;
+        _slots = other._slots;
+        _alone = other._alone;
+        RenamingCount = other.RenamingCount;
         foreach (var (slot, renamings) in other._renamings) _renamings[slot] = [.. renamings];
         foreach (var (slot, sources) in other._sources) _sources[slot] = [.. sources];
     }

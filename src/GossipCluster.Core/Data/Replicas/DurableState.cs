@@ -94,7 +94,7 @@ public sealed class DurableState
 
     /// <summary>Brings a key that is about to change into memory, if it is cold.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="items">What its row has; empty if the row is lost. What features have computed from it is then unknown too.</param>
+    /// <param name="items">The items in its row. They are empty if the row is lost, and its index entries are then unknown too.</param>
     internal void Thaw(Key key, ItemTree items)
     {
         if (Keys.ColdCount == 0 || EntryOf(key).Stub is not { } stub) return;
