@@ -59,8 +59,10 @@ internal sealed class Connections : IDisposable
         })))
         {
             Timeout = Timeout.InfiniteTimeSpan,
-            DefaultRequestHeaders = { Accept = { new("application/json"), new(Problem.MediaType) } },
         };
+
+        // Each request would copy a parsed header.
+        http.DefaultRequestHeaders.TryAddWithoutValidation("Accept", $"application/json, {Problem.MediaType}");
 
         // A token from a file often ends with a line break.
         if (options.Token is { } token) http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token.Trim());

@@ -72,7 +72,10 @@ public abstract class BucketType<T>(IGossipCluster client, string name, Func<Jso
 
     private protected QueryPages<TValue> PagesOf<TValue>(
         string bucket, string index, IndexQuery? query, Func<Found<JsonElement>, TValue> convert) =>
-        new(query ?? IndexQuery.All, (page, cancel) => client.QueryJsonAsync(name, bucket, index, page, cancel), convert);
+        new(
+            query ?? IndexQuery.All,
+            (page, cancel) => client.QueryJsonAsync(name, bucket, index, page, cancel),
+            page => page.Select(found => new Found<TValue>(found.Key, convert(found))));
 
     private protected async Task<ValuePart<TElement>> ReadPartAsAsync<TElement>(
         string bucket, string key, PartRange range, Func<JsonElement, TElement> convert, ReadOptions? options, CancellationToken cancel)

@@ -21,6 +21,7 @@ internal sealed class DocumentJson
     private readonly StoredObjects _stored;
     private readonly JsonSerializerOptions _reading;
     private readonly JsonSerializerOptions? _withReferences;
+    private readonly PageReader _pages;
 
     private DocumentJson(JsonSerializerOptions given)
     {
@@ -33,6 +34,7 @@ internal sealed class DocumentJson
         _reading.Converters.Add(new TimeReader<DateTime>(JsonMetadataServices.DateTimeConverter, moment => moment));
         _reading.Converters.Add(new TimeReader<DateTimeOffset>(JsonMetadataServices.DateTimeOffsetConverter, moment => new(moment)));
         _reading.MakeReadOnly();
+        _pages = new PageReader(_reading);
         if (given.TypeInfoResolver is null) return;
 
         var resolver = given.IncludeFields ? given.TypeInfoResolver : given.TypeInfoResolver.WithAddedModifier(LeaveOutFields);
@@ -170,8 +172,7 @@ internal sealed class DocumentJson
     /// <param name="place">Its bucket and key, for the error.</param>
     public T Read<T>(JsonElement document, string place)
     {
-        // The serializer's nodes ignore the case of names, so they cannot hold every document.
-        if (typeof(T) == typeof(JsonObject) || typeof(T) == typeof(JsonNode)) return (T)(object)JsonObject.Create(document.Clone())!;
+        if (IsNode(typeof(T))) return (T)(object)JsonObject.Create(document.Clone())!;
 
         var contract = ContractOf(typeof(T));
         try
@@ -193,6 +194,10 @@ internal sealed class DocumentJson
         }
     }
 
+    /// <summary>Null if the documents must be read one by one, for example to find the one that does not fit.</summary>
+    public T[]? TryReadAll<T>(List<Found<JsonElement>> page) =>
+        page.Count < 2 || IsNode(typeof(T)) || NeedsPreparing(typeof(T)) ? null : _pages.TryRead<T>(page);
+
     /// <summary>Reads a document or a part of one, and leaves the JSON as it is.</summary>
     public object? Read(JsonNode? value, Type type)
     {
@@ -205,6 +210,9 @@ internal sealed class DocumentJson
 
         return value.Deserialize(_reading.GetTypeInfo(type));
     }
+
+    /// <summary>The serializer's nodes ignore the case of names, so they cannot hold every document.</summary>
+    private static bool IsNode(Type type) => type == typeof(JsonObject) || type == typeof(JsonNode);
 
     /// <summary>For options without fields. A tuple, or another type that has nothing else, still needs them.</summary>
     private static void LeaveOutFields(JsonTypeInfo contract)

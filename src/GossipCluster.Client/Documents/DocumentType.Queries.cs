@@ -119,7 +119,9 @@ public sealed partial class DocumentType
         var scope = ScopeOf<T>();
         query ??= IndexQuery.All;
         if (index == IndexQuery.KeyIndex && query.SelectsAll && scope.KeyPrefix.Length > 0) query = query with { Prefix = scope.KeyPrefix };
-        return new QueryPages<T>(query, FetchAsync, found => Parse<T>(found.Value, bucket, found.Key));
+        return new QueryPages<T>(query, FetchAsync, page => page.Select(Read));
+
+        Found<T> Read(Found<JsonElement> found) => new(found.Key, Parse<T>(found.Value, bucket, found.Key));
 
         async Task<QueryPage<JsonElement>> FetchAsync(IndexQuery part, CancellationToken cancel)
         {

@@ -45,19 +45,15 @@ internal sealed class ClassScope(Type type, DocumentJson json)
         key.StartsWith(KeyPrefix, StringComparison.Ordinal) && _discriminator?.NamesOtherClass(document) != true;
 
     /// <summary>If nothing marks the class, a document of another one would be read as an object with only default values.</summary>
-    public void RequirePlausible(JsonElement document, string place)
+    public void RequirePlausible(JsonElement document, string bucket, string key)
     {
         if (IsMarked) return;
 
         var stored = json.ClassOf(type);
-        if (HasMemberOf(stored, document)) return;
-
-        var names = document.EnumerateObject().Select(member => member.Name).Where(IsTelling);
-        if (!names.Any() || names.Any(name => stored.Find(name) is not null || name == _discriminator?.Name)) return;
-        if (!stored.Members.Any(member => IsTelling(member.Name)) || stored.Contract.Properties.Any(one => one.IsExtensionData)) return;
+        if (HasMemberOf(stored, document) || MayHaveClass(stored, document)) return;
 
         throw new InvalidOperationException(
-            $"The document {place} seems to be no {type.Name}, because it has none of its members. "
+            $"The document {bucket}/{key} seems to be no {type.Name}, because it has none of its members. "
             + "Name the keys of that class with [KeyPrefix]. An empty prefix names all keys.");
     }
 
@@ -72,5 +68,12 @@ internal sealed class ClassScope(Type type, DocumentJson json)
         }
 
         return false;
+    }
+
+    private bool MayHaveClass(StoredClass stored, JsonElement document)
+    {
+        var names = document.EnumerateObject().Select(member => member.Name).Where(IsTelling);
+        if (!names.Any() || names.Any(name => stored.Find(name) is not null || name == _discriminator?.Name)) return true;
+        return !stored.Members.Any(member => IsTelling(member.Name)) || stored.Contract.Properties.Any(one => one.IsExtensionData);
     }
 }

@@ -172,17 +172,26 @@ public sealed class DocumentQuery<T>
     {
         var run = _start(_query, _options, showsPartial);
         var skip = string.IsNullOrEmpty(first.After) ? _query.Skip : 0;
-        return new QueryPages<T>(first with { Skip = run.CanSkip ? skip : 0 }, run.FetchAsync, Parse)
+        return new QueryPages<T>(first with { Skip = run.CanSkip ? skip : 0 }, run.FetchAsync, ParseAll)
         {
             Dropped = run.CanSkip ? 0 : skip,
             RestOfScan = run.RestOfScan,
         };
     }
 
-    private T Parse(Found<JsonElement> found)
+    /// <summary>A document that does not fit throws in its turn, after those before it.</summary>
+    private IEnumerable<Found<T>> ParseAll(List<Found<JsonElement>> page) =>
+        _query.Json.TryReadAll<T>(page) is { } values ? page.Zip(values, Check) : page.Select(Parse);
+
+    private Found<T> Check(Found<JsonElement> found, T value)
     {
-        var place = $"{_bucket}/{found.Key}";
-        _query.Scope.RequirePlausible(found.Value, place);
-        return _query.Json.Read<T>(found.Value, place);
+        _query.Scope.RequirePlausible(found.Value, _bucket, found.Key);
+        return new Found<T>(found.Key, value);
+    }
+
+    private Found<T> Parse(Found<JsonElement> found)
+    {
+        _query.Scope.RequirePlausible(found.Value, _bucket, found.Key);
+        return new Found<T>(found.Key, _query.Json.Read<T>(found.Value, $"{_bucket}/{found.Key}"));
     }
 }

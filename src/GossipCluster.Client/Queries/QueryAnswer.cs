@@ -22,8 +22,10 @@ internal readonly record struct QueryAnswer(JsonElement Json)
 
     public QueryPage<JsonElement> ToPage()
     {
-        var results = Results.Select(result => new Found<JsonElement>(KeyOf(result), result.GetProperty("value")));
-        return new QueryPage<JsonElement>([.. results], Next)
+        var results = Json.GetProperty("results");
+        var found = new List<Found<JsonElement>>(results.GetArrayLength());
+        foreach (var result in results.EnumerateArray()) found.Add(new Found<JsonElement>(KeyOf(result), result.GetProperty("value")));
+        return new QueryPage<JsonElement>(found, Next)
         {
             IsPartial = IsPartial,
             IsScanned = Json.TryGetProperty("scan", out _),

@@ -5,7 +5,9 @@ namespace GossipCluster.Client;
 
 /// <summary>Follows the cursors of a query. A node can end a page early, even before its first result.</summary>
 internal sealed class QueryPages<T>(
-    IndexQuery query, Func<IndexQuery, CancellationToken, Task<QueryPage<JsonElement>>> fetch, Func<Found<JsonElement>, T> parse)
+    IndexQuery query,
+    Func<IndexQuery, CancellationToken, Task<QueryPage<JsonElement>>> fetch,
+    Func<List<Found<JsonElement>>, IEnumerable<Found<T>>> parse)
 {
     private const int PageSizeMax = 1_000;
 
@@ -18,14 +20,18 @@ internal sealed class QueryPages<T>(
     /// <summary>Remembers the keys, because a write can move a document to a later page.</summary>
     public async IAsyncEnumerable<Found<T>> AllAsync([EnumeratorCancellation] CancellationToken cancel)
     {
-        var seen = new HashSet<string>(StringComparer.Ordinal);
+        HashSet<string>? seen = null;
         await foreach (var page in PagesAsync(cancel))
         {
             using var memory = page.Memory;
+            seen ??= new HashSet<string>(page.Results.Count, StringComparer.Ordinal);
+            var wanted = new List<Found<JsonElement>>(page.Results.Count);
             foreach (var found in page.Results)
             {
-                if (seen.Add(found.Key) && seen.Count > Dropped) yield return Parse(found);
+                if (seen.Add(found.Key) && seen.Count > Dropped) wanted.Add(found);
             }
+
+            foreach (var found in parse(wanted)) yield return found;
         }
     }
 
@@ -41,7 +47,7 @@ internal sealed class QueryPages<T>(
             var wanted = query.PageSize - results.Count;
             var page = await fetch(part with { PageSize = toDrop > 0 ? Math.Min(PageSizeMax, toDrop + wanted) : wanted }, cancel);
             using var memory = page.Memory;
-            results.AddRange(page.Results.Skip(toDrop).Select(Parse));
+            results.AddRange(parse([.. page.Results.Skip(toDrop)]));
             toDrop = Math.Max(0, toDrop - page.Results.Count);
             isPartial |= page.IsPartial;
             part = part with { After = page.Next, Skip = 0 };
@@ -68,6 +74,4 @@ internal sealed class QueryPages<T>(
             yield return page;
         }
     }
-
-    private Found<T> Parse(Found<JsonElement> found) => new(found.Key, parse(found));
 }

@@ -31,7 +31,9 @@ internal sealed class ResultCheck
     public bool DoubtsAll => _checksAll && !Search.Where.IsTrue && !Used.Exists(IsOnlyStored);
 
     public QueryPage<JsonElement> Filter(QueryPage<JsonElement> page) =>
-        Search.Where.IsTrue || Used.Exists(IsOnlyStored) ? page : page with { Results = [.. page.Results.Where(Holds)] };
+        Search.Where.IsTrue || !page.Results.Any(IsInDoubt) || Used.Exists(IsOnlyStored)
+            ? page
+            : page with { Results = [.. page.Results.Where(found => !IsInDoubt(found) || Holds(found))] };
 
     /// <summary>True for a member that is computed from something which is not stored, so that only the stored value tells.</summary>
     private static bool IsOnlyStored(QueryMember member) => member.Place.Owners.Prepend(member.Place)
@@ -42,21 +44,28 @@ internal sealed class ResultCheck
             place.Stored is { IsComputed: true } or { HasSetterLogic: true } or { Owner.MayConvertOnRead: true })
         || (member.Collection is { } collection && MayReadOtherwise(collection));
 
+    /// <summary>Most conditions test members of the root, which need no copy of the text.</summary>
+    private static bool Lacks(JsonElement document, IndexedMember member) => member.Names is [var name]
+        ? !document.TryGetProperty(name, out _)
+        : member.TextsIn(document.Text().ToArray()).Exists(text => text.IsEmpty);
+
+    private bool IsInDoubt(Found<JsonElement> found)
+    {
+        if (_checksAll) return true;
+
+        foreach (var member in _tested)
+        {
+            if (Lacks(found.Value, member)) return true;
+        }
+
+        return false;
+    }
+
     private bool Holds(Found<JsonElement> found)
     {
-        if (!_checksAll && !LacksTestedName(found.Value)) return true;
-
         // The caller reports a document that does not fit the class.
         var json = _query.Json;
         var read = ClassSamples.OrNull(() => Snapshot.Read(found.Value.ToNode()!, ClassShape.Of(json, json.ContractOf(_query.Class))));
         return read is null || Search.Where.ToCondition().Holds(Encoding.UTF8.GetBytes(found.Key), read.Json.Text().ToArray());
-    }
-
-    private bool LacksTestedName(JsonElement document)
-    {
-        // Most conditions test members of the root, which need no copy of the text.
-        return Array.Exists(_tested, member => member.Names is [var name]
-            ? !document.TryGetProperty(name, out _)
-            : member.TextsIn(document.Text().ToArray()).Exists(text => text.IsEmpty));
     }
 }

@@ -17,7 +17,12 @@ public sealed class ReflectedClassesTests() : ClassesTests(Resolver)
 
 public sealed class GeneratedClassesTests() : ClassesTests(ClassesJson.Default);
 
-public abstract class ClassesTests(IJsonTypeInfoResolver resolver)
+public sealed class ReflectedPagesTests() : ClassesTests(new DefaultJsonTypeInfoResolver(), readsPages: true);
+
+public sealed class GeneratedPagesTests() : ClassesTests(ClassesJson.Default, readsPages: true);
+
+/// <summary>A document gives the same object, whether it is read alone or in a page.</summary>
+public abstract class ClassesTests(IJsonTypeInfoResolver resolver, bool readsPages = false)
 {
     [Fact]
     public void A_subclass_is_read_as_itself_and_as_each_of_its_bases()
@@ -204,7 +209,10 @@ public abstract class ClassesTests(IJsonTypeInfoResolver resolver)
     private static JsonElement Stored<T>(DocumentJson json, T value) =>
         JsonElement.Parse(StoredReferences.InStoredOrder(json.Write(value))!.ToJsonString());
 
-    private static T Back<T>(DocumentJson json, T value) => json.Read<T>(Stored(json, value), "k");
+    private T Back<T>(DocumentJson json, T value) => Read<T>(json, Stored(json, value));
 
-    private T Read<T>(string stored) => Json().Read<T>(JsonElement.Parse(stored), "k");
+    private T Read<T>(string stored) => Read<T>(Json(), JsonElement.Parse(stored));
+
+    private T Read<T>(DocumentJson json, JsonElement stored) =>
+        readsPages && json.TryReadAll<T>([new("j", stored), new("k", stored)]) is [_, var second] ? second : json.Read<T>(stored, "k");
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace GossipCluster.Client.Tests.Queries;
@@ -51,6 +52,26 @@ public sealed partial class QueryRunTests
         Assert.Equal([new("sale/1", new(1))], page.Results);
         Assert.Contains("query?index=%2Ftotal&limit=100 ", server.Requests[0], StringComparison.Ordinal);
         Assert.Equal("older-nodes", refused.Title);
+    }
+
+    [Fact]
+    public void A_page_is_read_in_one_call_although_the_context_has_no_array() => Assert.Equal(
+        [new Sale(1), new Sale(2)],
+        DocumentJson.Of(QueryRunJson.Default).TryReadAll<Sale>(
+            [new("a", JsonElement.Parse("""{"total":1}""")), new("b", JsonElement.Parse("""{"total":2}"""))])!);
+
+    [Fact]
+    public async Task A_document_that_does_not_fit_is_named_after_the_results_before_it()
+    {
+        const string Page = """{"results":[{"key":"sale/1","value":{"total":1}},{"key":"sale/2","value":{"total":"none"}}]}""";
+        await using var server = new ScriptedServer(Ok(Page));
+        using var client = new GossipClusterClient(server.Url);
+        await using var results = Sales(client).ToAsyncEnumerable(Cancel).GetAsyncEnumerator(Cancel);
+
+        Assert.True(await results.MoveNextAsync());
+        Assert.Equal(new Found<Sale>("sale/1", new(1)), results.Current);
+        var wrong = await Assert.ThrowsAsync<JsonException>(async () => await results.MoveNextAsync());
+        Assert.StartsWith("The document b/sale/2 is not the JSON of a Sale", wrong.Message, StringComparison.Ordinal);
     }
 
     private static string Ok(string body) => ScriptedServer.Answer("200 OK", body);
