@@ -37,6 +37,7 @@ public sealed partial class GossipClusterClient
         var failures = new FailedAttempts();
         var mayBeDone = false;
         NodeRotation.Node? again = null;
+        var hasLostCoordinator = false;
         var attempts = _nodes.Count == 1 && pathAndQuery != ReadyPath ? Options.SingleAddressAttempts : _nodes.Count;
         while (true)
         {
@@ -77,10 +78,11 @@ public sealed partial class GossipClusterClient
                     continue;
                 }
 
-                if (repeatable && id is not null && !mayBeDone && await HasLostCoordinatorAsync(response, deadline.Token))
+                if (repeatable && !hasLostCoordinator && await HasLostCoordinatorAsync(response, deadline.Token))
                 {
                     // This node is healthy. Unlike the others, it surely knows which node to leave out now.
                     using (response) failures.Add(NotDone(response, await Problem.OfAsync(response, deadline.Token)));
+                    hasLostCoordinator = true;
                     mayBeDone = true;
                     tried.RemoveAt(tried.Count - 1);
                     again = node;

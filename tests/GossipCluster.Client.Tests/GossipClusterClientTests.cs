@@ -202,6 +202,21 @@ public sealed class GossipClusterClientTests
     }
 
     [Fact]
+    public async Task A_write_is_also_repeated_if_its_second_node_has_lost_the_coordinator()
+    {
+        const string Lost = """{"title":"quorum-not-reached","status":503,"detail":"request timed out","coordinator":"lost"}""";
+        await using var gateway = new ScriptedServer(ScriptedServer.Answer("504 Gateway Timeout", string.Empty));
+        await using var server = new ScriptedServer(
+            ScriptedServer.Answer("503 Service Unavailable", Lost, "application/problem+json", "Retry-After: 1\r\n"),
+            ScriptedServer.Answer("200 OK", "{}", "application/json"));
+        using var client = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [new(gateway.Url), new(server.Url)] });
+
+        await client.Counters.IncrementAsync("pages", "home", cancel: Cancel);
+
+        Assert.Equal(2, server.Requests.Count);
+    }
+
+    [Fact]
     public async Task The_problem_title_distinguishes_a_missing_key_from_an_unknown_bucket_type()
     {
         await using var server = new ScriptedServer(

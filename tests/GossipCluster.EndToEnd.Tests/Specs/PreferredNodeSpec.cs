@@ -54,6 +54,30 @@ public sealed class PreferredNodeSpec : ClusterTest
         }
     }
 
+    [Fact]
+    public async Task Edits_that_decide_succeed_once_while_their_proposer_hangs()
+    {
+        TakesLong();
+        const int Callers = 8;
+        var cluster = await StartCompleteAsync(3, new ClusterPlan { Processes = ["n1"] });
+        var key = await FindKeyOfAsync(cluster[0]);
+        using var client = new GossipClusterClient(new GossipClusterClientOptions { Nodes = [cluster[1].Url, cluster[2].Url] });
+        var names = Enumerable.Range(0, Callers).Select(caller => $"caller{caller}").ToList();
+        var order = new Order { Queues = names.ToDictionary(name => name, _ => new List<int> { 1, 2, 3 }, StringComparer.Ordinal) };
+        await client.Documents.PutAsync(Bucket, key, order, cancel: Cancel);
+
+        // The other nodes still take it for reachable, and pass the edits to it.
+        await cluster[0].PauseAsync();
+        await Task.WhenAll(names.Select(PopAsync));
+        await cluster[0].ResumeAsync();
+        await Task.WhenAll(names.Select(PopAsync));
+
+        var stored = await client.Documents.ReadAsync<Order>(Bucket, key, new ReadOptions { Decides = true }, Cancel);
+        Assert.All(names, name => Assert.Equal([3], stored.Value!.Queues[name]));
+
+        Task PopAsync(string name) => client.Documents.EditAsync<Order>(Bucket, key, one => one.Queues[name].RemoveAt(0), cancel: Cancel);
+    }
+
     private static async Task EditAsync(GossipClusterClient client, string key)
     {
         for (var count = 0; count < Writes; count++)
@@ -74,6 +98,8 @@ public sealed class PreferredNodeSpec : ClusterTest
     private sealed class Order
     {
         public int Views { get; set; }
+
+        public Dictionary<string, List<int>> Queues { get; set; } = new(StringComparer.Ordinal);
     }
 
     /// <summary>Counts the writes that are sent to one node.</summary>

@@ -146,7 +146,7 @@ internal sealed class RunningDecision(
         var mayRepeat = takesEffectOnce && Attempts.AfterDoubt(Shard.Now, EndsAt) is not null;
         if (!_isInDoubt) RetryLater(RefusalReason.Busy);
         else if (mayRepeat) Shard.Enqueue(Hosted.Address, new AttemptLost(this));
-        else Answer(new WriteOutcome.TimedOut(0));
+        else Answer(new WriteOutcome.TimedOut(0) { IsCoordinatorLost = Attempts.AfterDoubt(Shard.Now, EndsAt) is not null });
     }
 
     /// <summary>Prepares the next attempt. A late answer to the lost one must not count while the next one may still run.</summary>

@@ -38,7 +38,7 @@ public abstract record WriteOutcome
         /// <summary>True if the write still waited to begin, so that no node has applied it. It is not on the wire.</summary>
         public bool IsUnapplied { get; init; }
 
-        /// <summary>True if the coordinator became unreachable, so another attempt would get another one. It is not on the wire.</summary>
+        /// <summary>True if the coordinator was lost before the time was up, so another attempt can succeed. It is not on the wire.</summary>
         public bool IsCoordinatorLost { get; init; }
 
         /// <summary>The error text for the client, without the final newline.</summary>
