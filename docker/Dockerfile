@@ -11,9 +11,9 @@
 #
 # Base images are named by tag and digest. When a new version fixes a fault, change both; this prints the digest:
 #
-#   docker buildx imagetools inspect mcr.microsoft.com/dotnet/aspnet:10.0.15-noble-chiseled
+#   docker buildx imagetools inspect mcr.microsoft.com/dotnet/aspnet:11.0.1-resolute-chiseled
 
-FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:10.0.404-noble@sha256:fe0fd4e93bd2fbb47c883b7a6369e5c8d3db8bf01cdc5981f6ee35fbdf3ff4fb AS build
+FROM --platform=$BUILDPLATFORM mcr.microsoft.com/dotnet/sdk:11.0.101-resolute@sha256:d50f6bd1a60bcc7a16eb0ea542e5663a7ddba5308a35f106c53e5c4465873831 AS build
 ARG TARGETARCH
 WORKDIR /source
 
@@ -52,7 +52,7 @@ RUN install -d -m 1777 -o 1654 -g 1654 /system/data
 
 # A chiseled image has only the runtime: no shell, no package manager, no user but "app". It uses glibc, like the machines that run the tests, so SQLite's library is the same.
 # It has no ICU and no time zones. The node needs neither: cultures are invariant, times are UTC.
-FROM mcr.microsoft.com/dotnet/aspnet:10.0.15-noble-chiseled@sha256:7c625e44e5d588b4d7b2a913e94ca4bd5098ce47442da404829e4c7936a764e1
+FROM mcr.microsoft.com/dotnet/aspnet:11.0.1-resolute-chiseled@sha256:a6fc620aae47a926d932f1e076c5f0e97028e39ae3619ddffb8bdc7570b163d4
 LABEL org.opencontainers.image.title="GossipCluster" \
       org.opencontainers.image.version="0.6.0" \
       org.opencontainers.image.licenses="Apache-2.0" \

@@ -18,13 +18,13 @@ internal static class ObjectJson
 
     /// <summary>Names stay as they are declared, so a source-generated context without options reads what reflection has written.</summary>
     [RequiresUnreferencedCode(UsesReflection), RequiresDynamicCode(UsesReflection)]
-    public static JsonTypeInfo<T> Reflect<T>() => (JsonTypeInfo<T>)(_reflection ??= new JsonSerializerOptions
+    public static JsonTypeInfo<T> Reflect<T>() => (_reflection ??= new JsonSerializerOptions
     {
         PropertyNameCaseInsensitive = true,
         IncludeFields = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
-    }).GetTypeInfo(typeof(T));
+    }).GetTypeInfo<T>();
 
     public static string Write<T>(T value, JsonTypeInfo<T> typeInfo)
     {

@@ -6,7 +6,7 @@
 set -euo pipefail
 ours=$1 redis=$(($1 + 10)) garnet=${GARNET:+$(($1 + 13))} followers=("$2" "$3") count=${COUNT:-40000} rounds=${ROUNDS:-3}
 valkey=${VALKEY:+$(($1 + 14))}
-load=${BENCHMARKS:-$(dirname "$0")/bin/Release/net10.0/GossipCluster.Benchmarks.dll}
+load=${BENCHMARKS:-$(dirname "$0")/bin/Release/net11.0/GossipCluster.Benchmarks.dll}
 data=$(mktemp -d)
 servers=()
 trap 'kill -CONT "${servers[@]}" "${followers[@]}" || true; kill "${servers[@]}" || true; wait; rm -r "$data"' EXIT

@@ -6,7 +6,7 @@ set -euo pipefail
 http=$1 remote=$(($1 + 10)) ours=$(($1 + 20)) source=$(($1 + 30))
 shift
 [ $# -gt 0 ] || set -- 100000 1000000
-gossip=${GOSSIP:-$(dirname "$0")/../../src/GossipCluster.Cli/bin/Release/net10.0/gossip.dll}
+gossip=${GOSSIP:-$(dirname "$0")/../../src/GossipCluster.Cli/bin/Release/net11.0/gossip.dll}
 data=$(mktemp -d)
 
 redis-server --bind 127.0.0.1 --port $source --dir "$data" --save '' --logfile log &

@@ -68,7 +68,7 @@ internal sealed record NodeBinary(string Path)
     private static string Platform =>
         $"{(OperatingSystem.IsWindows() ? "win" : OperatingSystem.IsMacOS() ? "osx" : "linux")}-{RuntimeInformation.ProcessArchitecture.ToString().ToLowerInvariant()}";
 
-    // src/GossipCluster.Cli/bin/Release/net10.0/ -> src/GossipCluster.Node/bin/Release/net10.0/
+    // src/GossipCluster.Cli/bin/Release/net11.0/ -> src/GossipCluster.Node/bin/Release/net11.0/
     private static string Mirrored(string here) => here.Replace("GossipCluster.Cli", "GossipCluster.Node", StringComparison.Ordinal);
 
     // The `dotnet` that runs this program. Another one on the PATH may not have this .NET version.

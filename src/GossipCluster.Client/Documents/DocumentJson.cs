@@ -179,7 +179,7 @@ internal sealed class DocumentJson
         {
             return NeedsPreparing(typeof(T))
                 ? (T)Read(JsonNode.Parse(document.GetRawText()), typeof(T))!
-                : document.Deserialize((JsonTypeInfo<T>)_reading.GetTypeInfo(typeof(T)))!;
+                : document.Deserialize(_reading.GetTypeInfo<T>())!;
         }
         catch (Exception wrong) when (wrong is JsonException or NotSupportedException or InvalidOperationException)
         {

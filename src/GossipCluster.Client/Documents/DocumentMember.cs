@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json.Nodes;
@@ -100,8 +99,8 @@ internal sealed record DocumentMember(string Pointer, JsonTypeInfo Contract, Doc
 
         // 10 is a fine bound for a decimal. But 9.5 must not become the integer 10.
         var type = Nullable.GetUnderlyingType(Contract.Type) ?? Contract.Type;
-        var converted = IsNumber(type) && IsNumber(value.GetType()) ? Convert.ChangeType(value, type, CultureInfo.InvariantCulture) : null;
-        if (converted is not null && value.Equals(Convert.ChangeType(converted, value.GetType(), CultureInfo.InvariantCulture)))
+        var converted = IsNumber(type) && IsNumber(value.GetType()) ? StoredNumbers.ChangeType(value, type) : null;
+        if (converted is not null && value.Equals(StoredNumbers.ChangeType(converted, value.GetType())))
             return DocumentJson.NodeOf(converted, Contract);
         throw new ArgumentException($"{Pointer} has the type {type.Name}, which cannot hold this {value.GetType().Name}.", nameof(value));
     }

@@ -4,6 +4,9 @@ using Microsoft.Extensions.Options;
 
 namespace GossipCluster.Extensions.Configuration;
 
+// Only a replacement with the obsolete interface keeps the host from running the asynchronous validators itself.
+#pragma warning disable SYSLIB0066
+
 /// <summary>Runs the checks of <c>ValidateOnStart</c> when the configuration has the values from the store.</summary>
 /// <remarks>
 /// The host creates its hosted services, validates, and only then starts them. A node inside the application is one of these services, so
@@ -40,18 +43,30 @@ internal sealed class LateValidation(IStartupValidator validator, IServiceProvid
         _isHostStarting = false;
         try
         {
-            validator.Validate();
+            await ValidateAsync(cancellationToken);
         }
         catch (Exception)
         {
             // The values may be from a file, which can lack a setting that a new version of the application requires.
             var mirrors = services.GetServices<IHostedService>().OfType<BucketMirror>();
             await Task.WhenAll(mirrors.Select(mirror => mirror.WaitForValuesAsync(cancellationToken)));
-            validator.Validate();
+            await ValidateAsync(cancellationToken);
         }
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Runs the validators that the host would have run.</summary>
+    private async Task ValidateAsync(CancellationToken cancel)
+    {
+        if (validator is not IAsyncStartupValidator)
+        {
+            validator.Validate();
+            return;
+        }
+
+        foreach (var asynchronous in services.GetServices<IAsyncStartupValidator>()) await asynchronous.ValidateAsync(cancel);
+    }
 
     private sealed class NoOptions;
 }

@@ -11,6 +11,8 @@ internal static partial class OpenApiServices
 {
     public static void AddOpenApiDocument(this IServiceCollection services) => services.AddOpenApi("v1", options =>
     {
+        // Programs that read this document may not know a later version.
+        options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1;
         options.ShouldInclude = endpoint => endpoint.HttpMethod != HttpMethods.Head;
         options.AddDocumentTransformer((document, _, _) =>
         {
@@ -59,9 +61,9 @@ internal static partial class OpenApiServices
 
     private static OpenApiRequestBody BodyOf(OpenApi.RequestExamples examples) => new()
     {
-        Content = new Dictionary<string, OpenApiMediaType>(StringComparer.Ordinal)
+        Content = new Dictionary<string, IOpenApiMediaType>(StringComparer.Ordinal)
         {
-            [Negotiation.Json] = new()
+            [Negotiation.Json] = new OpenApiMediaType
             {
                 Examples = examples.All.ToDictionary(
                     one => one.Name,

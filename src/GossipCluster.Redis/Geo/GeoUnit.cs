@@ -19,6 +19,11 @@ internal readonly record struct GeoUnit(double Metres)
     };
 
     /// <summary>A distance is a string with four decimal places, also in RESP3.</summary>
-    public RedisReply ReplyOf(double metres) =>
-        RedisReply.Of(Math.Round(metres / Metres, 4, MidpointRounding.ToEven).ToString("F4", CultureInfo.InvariantCulture));
+    /// <remarks>Redis scales before it rounds. Rounding the exact distance can give another last digit.</remarks>
+    public RedisReply ReplyOf(double metres)
+    {
+        const double Scale = 10_000;
+        var rounded = Math.Round(metres / Metres * Scale, MidpointRounding.ToEven) / Scale;
+        return RedisReply.Of(rounded.ToString("F4", CultureInfo.InvariantCulture));
+    }
 }

@@ -14,7 +14,7 @@ internal sealed class RandomTickets(Random random)
     /// <summary>A document that lacks some members at any depth, as if an older class had written it.</summary>
     public JsonElement Document(JsonSerializerOptions options)
     {
-        var document = JsonNode.Parse(JsonSerializer.Serialize(Ticket(), options.GetTypeInfo(typeof(Ticket))))!;
+        var document = JsonNode.Parse(JsonSerializer.Serialize(Ticket(), options.GetTypeInfo<Ticket>()))!;
         if (random.Next(4) == 0) document["named"] = (int)State();
         DropMembers(document);
         return JsonElement.Parse(document.ToJsonString());

@@ -140,14 +140,31 @@ public sealed class ConfigurationTests : ApplicationTest, ILoggerProvider, ILogg
         Assert.False(hasStarted);
     }
 
+    [Theory]
+    [InlineData("1", true)]
+    [InlineData("0", false)]
+    public async Task An_asynchronous_check_of_ValidateOnStart_sees_the_values_of_the_store(string count, bool isValid)
+    {
+        await Node.Client.Registers.AssignAsync("b", "Count", count, cancel: Cancel);
+
+        var error = await Record.ExceptionAsync(() => StartAsync(builder => builder.AddGossipClusterConfiguration("b", Copy).Services
+            .AddOptions<Shop>().Bind(builder.Configuration).Validate((shop, _) => Task.FromResult(shop.Count > 0)).ValidateOnStart()));
+
+        Assert.Equal(isValid ? null : typeof(OptionsValidationException), error?.GetType());
+    }
+
     [Fact]
-    public void An_application_can_validate_its_options_without_a_start()
+    public async Task An_application_can_validate_its_options_without_a_start()
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         Validate(builder.AddGossipClusterConfiguration("b", Copy));
         using var host = builder.Build();
 
+#pragma warning disable SYSLIB0066 // Applications still use the obsolete interface.
         Assert.Throws<OptionsValidationException>(host.Services.GetRequiredService<IStartupValidator>().Validate);
+#pragma warning restore SYSLIB0066
+        await Assert.ThrowsAsync<OptionsValidationException>(
+            () => host.Services.GetRequiredService<IAsyncStartupValidator>().ValidateAsync(Cancel));
     }
 
     private static void Validate(IHostApplicationBuilder builder) => builder.Services

@@ -67,7 +67,7 @@ public sealed class ShopTests : ClusterTest
         await File.WriteAllTextAsync($"{project}/Shop.csproj", $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <RestoreAdditionalProjectSources>../../feed</RestoreAdditionalProjectSources>
                 <RestorePackagesPath>../../packages</RestorePackagesPath>
@@ -76,7 +76,7 @@ public sealed class ShopTests : ClusterTest
               <ItemGroup>
                 <PackageReference Include="GossipCluster.{package}" Version="{version}" />
                 <PackageReference Include="GossipCluster.Extensions" Version="{version}" />
-                <PackageReference Include="Microsoft.Extensions.Caching.Hybrid" Version="10.11.1" />
+                <PackageReference Include="Microsoft.Extensions.Caching.Hybrid" Version="11.0.1" />
                 {ownItems}
               </ItemGroup>
             </Project>

@@ -20,11 +20,11 @@ internal readonly partial record struct CsvCell(string Text, bool IsQuoted = fal
             var isQuoted = row.StartsWith('"');
             if (isQuoted)
             {
-                // The parser accepts a file that ends inside quotes, if its last character is a quote.
-                var length = text.Length + text.AsSpan().Count('"') + 2;
-                var isClosed = length <= row.Length && row[length - 1] == '"' && !row[length..].StartsWith('"');
-                if (!isClosed) throw BadQuotes();
-                row = row[length..];
+                // The parser accepts a quote that is not closed, and text after a closing quote.
+                var written = $"\"{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+                if (!row.StartsWith(written, StringComparison.Ordinal)) throw BadQuotes();
+                row = row[written.Length..];
+                if (row.TrimStart(' ') is [var next, ..] && next != separator) throw BadQuotes();
             }
 
             row = row[(row.IndexOf(separator) + 1)..];
@@ -44,7 +44,7 @@ internal readonly partial record struct CsvCell(string Text, bool IsQuoted = fal
     /// <summary>True if a backslash begins no escape, as in a path of Windows.</summary>
     public static bool HasPlainBackslash(string text) => Escape().Replace(text, string.Empty).Contains('\\');
 
-    public static InvalidDataException BadQuotes() => new(
+    private static InvalidDataException BadQuotes() => new(
         "A quote is not closed, or is in the wrong place. Put the whole cell in quotes, and double the quotes inside it. "
         + "If all quotes of the file are text, add --quoting none.");
 

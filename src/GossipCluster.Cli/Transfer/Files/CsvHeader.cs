@@ -1,6 +1,4 @@
-using System.Globalization;
 using CsvHelper;
-using CsvHelper.Configuration;
 
 namespace GossipCluster.Cli.Transfer.Files;
 
@@ -65,13 +63,8 @@ internal sealed record CsvHeader(int Line, char Separator, bool IsPadded = false
     /// <summary>The cells of a line, each as <see cref="ColumnOf"/> gives it.</summary>
     public static string[] CellsOf(string line, char separator)
     {
-        using var parser = new CsvParser(new StringReader(line), new CsvConfiguration(CultureInfo.InvariantCulture)
-        {
-            Delimiter = $"{separator}",
-            TrimOptions = TrimOptions.Trim,
-            BadDataFound = null,
-        });
-        return parser.Read() ? Array.ConvertAll(parser.Record!, ColumnOf) : [];
+        using var records = new CsvRecords(new StringReader(line), separator, new CsvReaderOptions { TrimWhitespace = true });
+        return records.Read() ? Array.ConvertAll(records.Cells(), ColumnOf) : [];
     }
 
     private static bool ArePadded(IEnumerable<string> lines, char separator)

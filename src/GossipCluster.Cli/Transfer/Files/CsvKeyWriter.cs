@@ -17,7 +17,7 @@ internal sealed class CsvKeyWriter : IDisposable
     {
         // Without a byte order mark, Excel does not read the file as UTF-8.
         text.Write('\uFEFF');
-        _csv = new CsvWriter(text, CultureInfo.InvariantCulture, leaveOpen: true);
+        _csv = CsvWriter.Create(text, CsvWriterOptions.Default, leaveOpen: true);
         string[] ofDatatype = datatype switch { "limit" => ["initial"], "register" or "string" => ["encoding"], _ => [] };
         _columns = ["type", "bucket", "key", "datatype", "value", .. ofDatatype, "expires", .. schemaColumns];
         WriteRow(_columns);
@@ -48,7 +48,12 @@ internal sealed class CsvKeyWriter : IDisposable
     private void WriteRow(IEnumerable<string?> cells)
     {
         // LibreOffice also splits at semicolons and tabs, unless they are in quotes.
-        foreach (var cell in cells) _csv.WriteField(cell, shouldQuote: cell.AsSpan().ContainsAny(Special) || cell is [.., ' ']);
-        _csv.NextRecord();
+        foreach (var cell in cells)
+        {
+            var needsQuotes = cell.AsSpan().ContainsAny(Special) || cell is [.., ' '];
+            _csv.WriteField(cell, needsQuotes ? CsvHelper.CsvQuoting.Always : CsvHelper.CsvQuoting.WhenNeeded);
+        }
+
+        _csv.EndRecord();
     }
 }

@@ -1,6 +1,4 @@
-using System.Globalization;
 using CsvHelper;
-using CsvHelper.Configuration;
 using GossipCluster.Cli.DataTypes;
 
 namespace GossipCluster.Cli.Transfer.Files;
@@ -18,7 +16,8 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
 
     private CsvHeader _header = new(Line: 1, Separator: ',');
     private CsvQuoting _quoting;
-    private CsvParser? _parser;
+    private CsvRecords? _records;
+    private long _nextLine;
     private bool _hasJoinedRows;
 
     protected CsvCell[] Row { get; private set; } = [];
@@ -29,7 +28,7 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
 
     public override bool MoveNext()
     {
-        if (_parser is null) ReadHeader();
+        if (_records is null) ReadHeader();
         while (ReadRow())
         {
             if (Array.Exists(Row, cell => !string.IsNullOrWhiteSpace(cell.Text))) return true;
@@ -38,7 +37,7 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
         return false;
     }
 
-    public override void Dispose() => _parser?.Dispose();
+    public override void Dispose() => _records?.Dispose();
 
     /// <summary>Runs before the first row, and must call <see cref="Start"/>.</summary>
     protected abstract void ReadHeader();
@@ -59,17 +58,15 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
     /// <summary>Goes back to the header, which becomes the current row.</summary>
     protected void Rewind()
     {
-        _parser?.Dispose();
-        _parser = null;
+        _records?.Dispose();
+        _records = null;
         var text = source.Open(CheckSize);
         for (Line = 1; Line < _header.Line; Line++) text.ReadLine();
-        _parser = new CsvParser(text, new CsvConfiguration(CultureInfo.InvariantCulture)
+        _nextLine = _header.Line;
+        _records = new CsvRecords(text, Separator, new CsvReaderOptions
         {
-            Delimiter = $"{Separator}",
-            Mode = _quoting == CsvQuoting.Quotes ? CsvMode.RFC4180 : CsvMode.NoEscape,
-            IgnoreBlankLines = false,
-            TrimOptions = _header.IsPadded ? TrimOptions.Trim : TrimOptions.None,
-            BadDataFound = RequirePlainQuote,
+            Mode = _quoting == CsvQuoting.Quotes ? CsvMode.Rfc4180 : CsvMode.NoEscape,
+            TrimWhitespace = _header.IsPadded,
         });
         if (options.Columns is { } names) Row = [.. names.Select(name => new CsvCell(name))];
         else ReadRow();
@@ -150,42 +147,38 @@ internal abstract class CsvRowReader(TextSource source, string? type, string? bu
 
     private bool ReadRow()
     {
-        var linesBefore = _parser!.RawRow;
-        Line = _header.Line + (long)linesBefore;
+        Line = _nextLine;
         source.BeginRecord();
-        if (!_parser.Read()) return false;
+        if (!_records!.Read()) return false;
+        if (_records.CellCount > ColumnsMax) throw new InvalidDataException($"The row has more than {ColumnsMax} cells.");
 
-        var texts = _parser.Record!;
+        var texts = _records.Cells();
+        var written = _records.Written();
         Row = _quoting switch
         {
-            CsvQuoting.Quotes => CsvCell.OfQuoted(texts, _parser.RawRecord, Separator),
+            CsvQuoting.Quotes => CsvCell.OfQuoted(texts, written, Separator),
             CsvQuoting.None => Array.ConvertAll(texts, text => new CsvCell(text)),
             _ => Array.ConvertAll(texts, CsvCell.OfEscaped),
         };
-        if (_parser.RawRow > linesBefore + 1 && !_hasJoinedRows) NoteJoinedRows(_parser.RawRecord);
+
+        var lineBreaks = written.AsSpan().CountAny('\r', '\n') - written.AsSpan().Count("\r\n");
+        _nextLine += lineBreaks + 1;
+        if (lineBreaks > 0 && !_hasJoinedRows) NoteJoinedRows(written);
         return true;
     }
 
     /// <summary>Two stray quotes make one valid cell of all that is between them. Its first line then has the cells of a row.</summary>
     private void NoteJoinedRows(ReadOnlySpan<char> row)
     {
-        row = row.TrimEnd("\r\n");
         var firstLine = row[..(row.IndexOfAny('\r', '\n') + 1)];
         var lastLine = row[(row.LastIndexOfAny('\r', '\n') + 1)..];
         _hasJoinedRows = firstLine.Count(Separator) == Row.Length - 1 && lastLine.Count(Separator) == Row.Length - 1;
         if (_hasJoinedRows) Note($"A cell in quotes joins line {Line} with lines that look like rows. If they are, add --quoting none.");
     }
 
-    /// <summary>A quote inside a cell, such as an inch mark, has only one meaning.</summary>
-    private static void RequirePlainQuote(BadDataFoundArgs cell)
-    {
-        if (cell.Field.AsSpan().TrimStart(' ').StartsWith('"')) throw CsvCell.BadQuotes();
-    }
-
-    private void CheckSize(long bytes)
+    private static void CheckSize(long bytes)
     {
         if (bytes > RowBytesMax)
             throw new InvalidDataException($"The row has more than {RowBytesMax >> 20} MiB. Is a closing quote missing?");
-        if (_parser?.Count > ColumnsMax) throw new InvalidDataException($"The row has more than {ColumnsMax} cells.");
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Reflection;
 using System.Text.Json;
@@ -107,7 +106,7 @@ internal sealed class Assignments(JsonObject view, DocumentJson json)
 
         // A number in a string takes increments once it is repaired, if its class can read that.
         var result = Read(after, member);
-        var number = JsonValue.Create(Convert.ToDecimal(result, CultureInfo.InvariantCulture));
+        var number = JsonValue.Create(StoredNumbers.ToDecimal(result));
         if (Equals(ClassSamples.OrNull(() => Read(number, member)), result)) return increment;
         if ((decimal)number < increment.AtLeast)
         {

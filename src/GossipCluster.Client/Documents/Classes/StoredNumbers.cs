@@ -33,8 +33,21 @@ internal static class StoredNumbers
 
     /// <summary>Adds in the type of a member. Null counts as 0.</summary>
     /// <exception cref="OverflowException">The type cannot hold the sum.</exception>
-    public static object Add(object? value, decimal by, JsonTypeInfo contract) =>
-        Convert.ChangeType(Convert.ToDecimal(value, CultureInfo.InvariantCulture) + by, TypeOf(contract), CultureInfo.InvariantCulture);
+    public static object Add(object? value, decimal by, JsonTypeInfo contract) => ChangeType(ToDecimal(value) + by, TypeOf(contract));
+
+    /// <summary>Converts a number. A double or a float becomes the decimal that JSON shows, such as 0.1, and not its exact value.</summary>
+    /// <exception cref="OverflowException">The type cannot hold the number.</exception>
+    public static object ChangeType(object value, Type type) =>
+        type == typeof(decimal) ? ToDecimal(value) : Convert.ChangeType(value, type, CultureInfo.InvariantCulture);
+
+    /// <summary>Converts like <see cref="ChangeType"/>. Null counts as 0.</summary>
+    public static decimal ToDecimal(object? value)
+    {
+        var text = value is double or float ? Convert.ToString(value, CultureInfo.InvariantCulture) : null;
+        return decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var shown)
+            ? shown
+            : Convert.ToDecimal(value, CultureInfo.InvariantCulture);
+    }
 
     /// <summary>Null unless the JSON is a number.</summary>
     public static decimal? NumberIn(JsonNode? json) =>

@@ -166,8 +166,8 @@ internal sealed class MemberTests(QueryMember member)
 
         var converted = ClassSamples.OrNull(() => member.Type.IsEnum
             ? Enum.ToObject(member.Type, value)
-            : Convert.ChangeType(value, member.Type, CultureInfo.InvariantCulture));
-        var back = ClassSamples.OrNull(() => Convert.ChangeType(converted, value.GetType(), CultureInfo.InvariantCulture));
+            : StoredNumbers.ChangeType(value, member.Type));
+        var back = converted is null ? null : ClassSamples.OrNull(() => StoredNumbers.ChangeType(converted, value.GetType()));
         if (StoredForm.IsNumber(value.GetType()) && value.Equals(back)) return converted!;
 
         throw Untranslatable.Because(member, $"Compare it with a value of the type {member.Type.Name}, and not {value.GetType().Name}.");

@@ -25,6 +25,7 @@ public sealed class CsvKeyReaderTests : IDisposable
     [InlineData("key,value\nKöln,1200.0\n€ b, \u22127 \n")]
     [InlineData("key\tvalue\nKöln\t1200\n€ b\t-7\n")]
     [InlineData("sep=;\r\nkey;value\nKöln;1200\n€ b;-7\n")]
+    [InlineData("sep=§\nkey§value\n\"Köln\"§1200\n€ b§-7\n")]
     [InlineData("\"sep=:\"\nkey:value\nKöln:1200\n€ b:-7\n")]
     [InlineData("Visits of the 5\" shop,\n,\n\nkey,value\nKöln,1200\n€ b,-7\n")]
     [InlineData("# Exported: today\n# Source: shop\nkey,value\nKöln,1200\n€ b,-7\n")]

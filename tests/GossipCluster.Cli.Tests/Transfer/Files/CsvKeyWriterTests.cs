@@ -43,16 +43,13 @@ public sealed class CsvKeyWriterTests : IDisposable
     [InlineData('\t')]
     public void No_cell_is_a_formula_whichever_separator_the_spreadsheet_expects(char separator)
     {
-        var configuration = new CsvHelper.Configuration.CsvConfiguration(System.Globalization.CultureInfo.InvariantCulture)
-        {
-            Delimiter = $"{separator}",
-            BadDataFound = null,
-        };
-        using var parser = new CsvHelper.CsvParser(new StringReader(CsvOf(HostileKeys())), configuration);
+        var options = new CsvHelper.CsvReaderOptions { Separator = separator, HasHeader = false };
+        using var reader = CsvHelper.CsvReader.FromText(CsvOf(HostileKeys()), options);
+        var rows = new List<string[]>();
+        while (reader.Read()) rows.Add(reader.Current.ToArray());
 
-        while (parser.Read()) Assert.DoesNotContain(parser.Record!, cell => cell.TrimStart(' ', '\0') is ['=' or '+' or '-' or '@', ..]);
-
-        Assert.True(parser.Row > 5000);
+        Assert.DoesNotContain(rows.SelectMany(row => row), cell => cell.TrimStart(' ', '\0') is ['=' or '+' or '-' or '@', ..]);
+        Assert.True(rows.Count > 5000);
     }
 
     public void Dispose() => _scratch.Dispose();
