@@ -33,7 +33,7 @@ internal sealed class ShardMetrics : IDisposable
         Gauge("cold.keys", "{key}", counts => counts.ColdKeys, "Keys whose values are on disk instead of in memory.");
         Gauge("cold.stored", "By", counts => counts.ColdBytes, "Size of the values that are on disk instead of in memory.");
         Gauge("cold.cache", "By", counts => counts.RowCacheBytes, "Memory that recently used values from disk take.");
-        Count("replicas.requests", "{request}", counts => counts.KeyRequests, "Requests for one key that the replicas have served.");
+        Count("replicas.served", "{request}", counts => counts.KeyRequests, "Requests for one key that the replicas have served.");
         Count("cold.waits", "{request}", counts => counts.RowWaits, "Requests for one key that have waited for its value on disk.");
         Count("cold.reads", "{value}", counts => counts.RowReads, "Values that were read from disk.");
         Count("cold.reads.blocking", "{value}", counts => counts.RowReadsBlocking, "Reads from disk for which a whole shard has waited.");

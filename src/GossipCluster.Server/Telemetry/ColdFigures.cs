@@ -6,7 +6,7 @@ namespace GossipCluster.Node.Telemetry;
 internal sealed class ColdFigures
 {
     private const string Stored = "gossipcluster.cold.stored";
-    private const string Requests = "gossipcluster.replicas.requests";
+    private const string Requests = "gossipcluster.replicas.served";
     private const string Waits = "gossipcluster.cold.waits";
     private const string Failed = "gossipcluster.cold.reads.failed";
 

@@ -59,6 +59,7 @@ public sealed partial class ReleasedHttpTests(WatchedServer server) : IClassFixt
         .. MembersOf(Sample.Of<Commands.Top.TopReport>(), string.Empty).Select(member => $"/cluster/top GET answers 200 {member}"),
         "/types/{type}/buckets/{bucket}/query GET answers 200 .partial: boolean",
         "/types/{type}/buckets/{bucket}/sync POST answers 200 .ranges[].documents[].too_large: boolean",
+        "/types/{type}/buckets/{bucket}/datatypes/{key} POST answers 503 .coordinator: string",
         "/cluster/overview GET answers 200 .risk: string",
         "/batch POST answers 200 .results[].idempotency: string",
         "/cluster/backup/{n}/{partition} POST answers 200 .torn: boolean",

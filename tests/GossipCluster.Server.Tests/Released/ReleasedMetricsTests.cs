@@ -33,6 +33,8 @@ public sealed partial class ReleasedMetricsTests(LocalCluster cluster)
         await Eventually.EqualAsync(
             ofNodes, async _ => Kinds().Count(scrape = (await cluster.GetAsync("/metrics")).Body), TimeSpan.FromSeconds(60), cancel);
 
+        // OpenMetrics names a counter without _total, and a scrape in that format drops the second metric with a name.
+        Assert.Distinct(instruments.Select(instrument => instrument.Name));
         ReleasedList.AssertIs("metrics.txt", [
             .. instruments.Select(instrument => $"{instrument.Name} in {instrument.Unit} of the meter {instrument.Meter.Name}"),
             .. Kinds().Matches(scrape).Select(kind => kind.Groups["kind"].Value),

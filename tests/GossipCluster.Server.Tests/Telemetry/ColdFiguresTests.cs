@@ -35,7 +35,7 @@ public sealed class ColdFiguresTests
         new Dictionary<string, long>(StringComparer.Ordinal)
         {
             ["gossipcluster.cold.stored"] = bytes,
-            ["gossipcluster.replicas.requests"] = requests,
+            ["gossipcluster.replicas.served"] = requests,
             ["gossipcluster.cold.waits"] = waits,
             ["gossipcluster.cold.reads.failed"] = failed,
         });
