@@ -4,15 +4,20 @@ using Microsoft.Extensions.Options;
 
 namespace GossipCluster.Extensions.Configuration;
 
-// Only a replacement with the obsolete interface keeps the host from running the asynchronous validators itself.
+// Only a replacement of the obsolete interface keeps the host from running the asynchronous validators itself.
 #pragma warning disable SYSLIB0066
 
 /// <summary>Runs the checks of <c>ValidateOnStart</c> when the configuration has the values from the store.</summary>
 /// <remarks>
-/// The host creates its hosted services, validates, and only then starts them. A node inside the application is one of these services, so
-/// the values cannot be fetched earlier. This service starts after the mirrors and before the services of the application.
+/// The host validates before it starts its hosted services. A node inside the application is one of these services, so the values cannot
+/// be fetched earlier. This service starts after the mirrors and before the services of the application.
+/// <para>
+/// An application that calls <see cref="Validate"/> itself gets the result at once. The host differs from it in one way: because this
+/// class has both interfaces, the host first lists the asynchronous validators. That creates <see cref="HostStart"/>.
+/// </para>
 /// </remarks>
-internal sealed class LateValidation(IStartupValidator validator, IServiceProvider services) : IStartupValidator, IHostedService
+internal sealed class LateValidation(IStartupValidator validator, IServiceProvider services)
+    : IStartupValidator, IAsyncStartupValidator, IHostedService
 {
     private bool _isHostStarting;
 
@@ -25,17 +30,30 @@ internal sealed class LateValidation(IStartupValidator validator, IServiceProvid
         var replaced = ReplacedService.Take<IStartupValidator>(services);
         services.AddSingleton(provider => new LateValidation(replaced.From(provider), provider));
         services.AddSingleton<IStartupValidator>(provider => provider.GetRequiredService<LateValidation>());
-        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider =>
+        services.Insert(0, ServiceDescriptor.Singleton<IHostedService>(provider => provider.GetRequiredService<LateValidation>()));
+        services.Insert(0, ServiceDescriptor.Singleton<IAsyncStartupValidator>(provider =>
         {
-            var validation = provider.GetRequiredService<LateValidation>();
-            validation._isHostStarting = true;
-            return validation;
+            provider.GetRequiredService<LateValidation>()._isHostStarting = true;
+            return new HostStart();
         }));
     }
 
     public void Validate()
     {
         if (!_isHostStarting) validator.Validate();
+    }
+
+    /// <summary>Runs the validators that the host would have run.</summary>
+    public async Task ValidateAsync(CancellationToken cancellationToken = default)
+    {
+        var asynchronous = services.GetServices<IAsyncStartupValidator>().ToList();
+        if (!asynchronous.Exists(one => ReferenceEquals(one, validator)))
+        {
+            validator.Validate();
+            return;
+        }
+
+        foreach (var one in asynchronous) await one.ValidateAsync(cancellationToken);
     }
 
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -56,17 +74,10 @@ internal sealed class LateValidation(IStartupValidator validator, IServiceProvid
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Runs the validators that the host would have run.</summary>
-    private async Task ValidateAsync(CancellationToken cancel)
-    {
-        if (validator is not IAsyncStartupValidator)
-        {
-            validator.Validate();
-            return;
-        }
-
-        foreach (var asynchronous in services.GetServices<IAsyncStartupValidator>()) await asynchronous.ValidateAsync(cancel);
-    }
-
     private sealed class NoOptions;
+
+    private sealed class HostStart : IAsyncStartupValidator
+    {
+        public Task ValidateAsync(CancellationToken cancellationToken = default) => Task.CompletedTask;
+    }
 }

@@ -49,7 +49,9 @@ internal static class GossipClusterHttp
         services.AddSingleton<TrafficHistory>().AddHostedService(provider => provider.GetRequiredService<TrafficHistory>());
         services.AddRoutingCore();
         services.ConfigureHttpJsonOptions(json => json.SerializerOptions.TypeInfoResolverChain.Add(Answer.Options.TypeInfoResolver!));
-        services.AddRequestDecompression();
+
+        // A body in Zstandard can ask for a window of 8 MiB, which no limit of the node counts.
+        services.AddRequestDecompression(decompression => decompression.DecompressionProviders.Remove("zstd"));
         services.AddCors(cors => cors.AddDefaultPolicy(policy => policy
             .WithOrigins([.. options.CorsOrigins]).AllowAnyMethod().AllowAnyHeader().SetPreflightMaxAge(TimeSpan.FromHours(1))
             .WithExposedHeaders(Answer.ContextHeader, Answer.CopiesHeader, Answer.NodesHeader, Answer.IgnoredHeader, "Location",

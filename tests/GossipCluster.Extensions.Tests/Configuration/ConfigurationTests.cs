@@ -148,7 +148,8 @@ public sealed class ConfigurationTests : ApplicationTest, ILoggerProvider, ILogg
         await Node.Client.Registers.AssignAsync("b", "Count", count, cancel: Cancel);
 
         var error = await Record.ExceptionAsync(() => StartAsync(builder => builder.AddGossipClusterConfiguration("b", Copy).Services
-            .AddOptions<Shop>().Bind(builder.Configuration).Validate((shop, _) => Task.FromResult(shop.Count > 0)).ValidateOnStart()));
+            .AddOptions<Shop>().Configure(shop => builder.Configuration.Bind(shop))
+            .Validate((shop, _) => Task.FromResult(shop.Count > 0)).ValidateOnStart()));
 
         Assert.Equal(isValid ? null : typeof(OptionsValidationException), error?.GetType());
     }

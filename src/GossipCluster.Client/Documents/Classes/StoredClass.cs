@@ -101,7 +101,7 @@ internal sealed class StoredClass
     {
         if (Contract.CreateObject is not null || Contract.Type.IsAbstract) return null;
 
-        // The source generator assigns all init-only members, so a missing one would lose its initializer.
+        // In a library built for .NET 10, the source generator assigns all init-only members. A missing one would lose its initializer.
         var chosen = Contract.ConstructorAttributeProvider as ConstructorInfo;
         if (chosen?.GetParameters() is []) return chosen;
         if (chosen is not null && UnboundParameterOf(chosen) is null) return null;

@@ -70,7 +70,7 @@ internal sealed class StoredObjects(DocumentJson json)
         foreach (var element in reversed) elements.Add(element);
     }
 
-    /// <summary>Behind a constructor with parameters, the source generator assigns all init-only members, even missing ones.</summary>
+    /// <summary>Behind a constructor with parameters, the source generator of .NET 10 assigns even missing init-only members.</summary>
     private static IEnumerable<string> LostInitializersOf(StoredClass owner) => owner.Members
         .Where(member => member is { IsParameter: true, Property.AssociatedParameter.IsMemberInitializer: true })
         .Select(member => member.Name)

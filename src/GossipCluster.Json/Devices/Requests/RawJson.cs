@@ -4,6 +4,10 @@ using System.Text.Json.Serialization;
 namespace GossipCluster.Json.Devices.Requests;
 
 /// <summary>A JSON value that is passed on byte for byte. Reading notes only its place, which takes no memory.</summary>
+/// <remarks>
+/// Each member on the path to it must be a parameter of a constructor. The serializer reads other members with a second reader, whose
+/// places are not those of the text.
+/// </remarks>
 [JsonConverter(typeof(Converter))]
 internal readonly record struct RawJson(Range Place, ReadOnlyMemory<byte> Bytes)
 {

@@ -14,15 +14,15 @@ internal sealed record ReportedWork(
 /// <param name="Migrations">How many migrations of the bucket <paramref name="Versions"/> knows.</param>
 /// <param name="Versions">The versions that the documents must have.</param>
 /// <param name="Operations">Null to drop the change.</param>
+/// <param name="Access">The selections, as in a <see cref="SyncRequest"/>.</param>
 internal sealed record SentResolution(
     string Device, Hex Mark, Hex Era, SentWork Work, int Migrations = 0, IReadOnlyList<VersionRange>? Versions = null,
-    RawJson? Operations = null)
+    RawJson? Operations = null, RawJson Access = default)
 {
     /// <summary>True to only learn whether the change is still open.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool OnlyAsks { get; init; }
 
-    /// <inheritdoc cref="SyncRequest.Access"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public RawJson Access { get; init; }
+    public RawJson Access { get; init; } = Access;
 }

@@ -10,7 +10,8 @@ namespace GossipCluster.Json.Devices.Requests;
 internal sealed record SyncRequest(
     int Version, string Device, Hex? Mark = null, long Revision = 0, long? Epoch = null,
     IReadOnlyList<SentChange>? Changes = null, IReadOnlyList<AskedRange>? Ranges = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Wait = 0)
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Wait = 0,
+    IReadOnlyList<SentFailure>? Failed = null, RawJson Access = default)
 {
     public const int VersionMax = 3;
     public const int BytesMax = (1 << 20) + (256 << 10);
@@ -43,13 +44,13 @@ internal sealed record SyncRequest(
     public IReadOnlyList<Hex>? Open { get; init; }
 
     /// <summary>For the application, which does not pass it on.</summary>
-    public IReadOnlyList<SentFailure>? Failed { get; init; }
+    public IReadOnlyList<SentFailure>? Failed { get; init; } = Failed;
 
     /// <summary>The selections, which only the application may add. A node of 0.5 refuses the member, and names it first.</summary>
     /// <remarks>It is not nullable, so that a null in the JSON does not pass for the whole bucket.</remarks>
     [JsonPropertyOrder(-1)]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public RawJson Access { get; init; }
+    public RawJson Access { get; init; } = Access;
 
     /// <summary>Reads all but the operations, which stay slices of the body. <see cref="Wait"/> is 0 where it does not apply.</summary>
     public static bool TryParse(

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace GossipCluster.Client.Tests.Documents.Classes;
 
@@ -16,7 +17,7 @@ public sealed class StoredNumbersTests
             Assert.Equal(Shown((float)number), StoredNumbers.ToDecimal((float)number));
         }
 
-        static decimal Shown<T>(T number) => JsonSerializer.SerializeToElement(number).GetDecimal();
+        static decimal Shown(JsonNode number) => JsonElement.Parse(number.ToJsonString()).GetDecimal();
     }
 
     [Theory]
