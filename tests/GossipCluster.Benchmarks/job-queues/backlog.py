@@ -2,7 +2,7 @@
 """backlog.py NODE_FOLDER CLI_FOLDER list|zset|stream|bullmq [FIRST_PORT]: times what is done with a backlog, on three new nodes.
 
 One node is away while a key gets a million jobs of 500 bytes. The key is then used, renamed, synced, backed up, restored and trimmed.
-"bullmq" fills a queue of that library, and times its pause, clean and drain. It needs node and npm; WORK names a folder for packages.
+"bullmq" fills a queue of that library, and times its pause, clean and drain. It needs Node.js 26; WORK names a folder for packages.
 JOBS, DATABASE (16) and HEAP_MB (3072) change the sizes. Needs redis-py.
 """
 import contextlib
@@ -195,7 +195,7 @@ def run_key():
 
 def run_bullmq():
     work = Path(os.environ.get("WORK", data))
-    subprocess.run(["npm", "install", "--silent", "--ignore-scripts", "--prefix", work, "bullmq@6.9.0", "ioredis@6.2.0"], check=True)
+    subprocess.run(["npm", "install", "--silent", "--ignore-scripts", "--prefix", work, "bullmq@6.9.14", "ioredis@6.2.0"], check=True)
     program = shutil.copy(Path(__file__).parent / "bullmq.mjs", work)
     subprocess.run(["node", program, "backlog", str(first), str(DATABASE), str(JOBS)], check=True)
 

@@ -3,7 +3,7 @@
 
 A library runs 10,000 jobs while workers and nodes are killed. It fails if a job is lost or a worker exits.
 "rate" compares BullMQ's jobs a second with those on Valkey, in alternating rounds.
-Needs node and npm, the .NET SDK, or a Python with Celery. WORK names a folder for packages, and VALKEY the path of valkey-server.
+Needs Node.js 26, the .NET SDK, or a Python with Celery. WORK names a folder for packages, and VALKEY the path of valkey-server.
 KILL selects the victims: "workers,nodes" by default. With SERVER=valkey, the jobs run on Valkey instead.
 """
 import asyncio
@@ -61,7 +61,7 @@ def install():
     if library == "hangfire":
         subprocess.run(["dotnet", "build", shutil.copy(here / "hangfire.cs", work), "-c", "Release", "-o", work / "hangfire"], check=True)
         return ["dotnet", work / "hangfire/hangfire.dll"]
-    subprocess.run(["npm", "install", "--silent", "--ignore-scripts", "--prefix", work, "bullmq@6.9.0", "ioredis@6.2.0"], check=True)
+    subprocess.run(["npm", "install", "--silent", "--ignore-scripts", "--prefix", work, "bullmq@6.9.14", "ioredis@6.2.0"], check=True)
     return ["node", shutil.copy(here / "bullmq.mjs", work)]
 
 
