@@ -194,7 +194,7 @@ public sealed partial class GossipClusterClient
         var sentence = (isTls, sent) switch
         {
             _ when Options.IsInProcess => $"The node in this process {(sent ? "did not answer" : "has not got the request")}: {reason}",
-            (true, _) when failed.InnerException is AuthenticationException { InnerException: null }
+            (true, _) when failed.GetBaseException() is AuthenticationException
                 && reason.Contains("certificate", StringComparison.Ordinal) =>
                 $"{node} has a certificate that this machine does not trust: {reason}",
             (true, _) =>

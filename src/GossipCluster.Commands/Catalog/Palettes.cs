@@ -54,8 +54,7 @@ public static class Palettes
     private static string AdviceOf(GossipClusterException failed) => failed switch
     {
         { Status: HttpStatusCode.Unauthorized } => $" Set {AdminToken.Variable} to a token, or GOSSIPCLUSTER__CLUSTER_SECRET to the secret of the cluster.",
-        { InnerException.InnerException: AuthenticationException { InnerException: null } tls }
-            when tls.Message.Contains("certificate", StringComparison.Ordinal) =>
+        _ when failed.GetBaseException() is AuthenticationException tls && tls.Message.Contains("certificate", StringComparison.Ordinal) =>
             " The address must be a name in the certificate. For an authority of your own, set SSL_CERT_FILE to its certificate.",
         { Failure: Failure.NotSent } => " To use another node, set --node or GOSSIPCLUSTER_NODE.",
         { Title: "limit-reached", IsSoldOut: true } => " Sold out: all nodes together have too little.",

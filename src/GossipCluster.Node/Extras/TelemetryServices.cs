@@ -24,6 +24,7 @@ internal static class TelemetryServices
     /// <summary>Registers the metrics of <c>/metrics</c>. Applications can add more meters and exporters through <c>AddOpenTelemetry()</c>.</summary>
     public static void AddNodeMetrics(this IServiceCollection services) => services.AddOpenTelemetry().WithMetrics(metrics => metrics
         .AddMeter(NodeTelemetry.Meters, "System.Runtime", "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Server.Kestrel")
+        .AddMeter(FormerRuntimeMetrics.Meter.Name)
         .AddView("http.server.active_requests", MetricStreamConfiguration.Drop) // It costs two measurements for each request, and gossipcluster.replicas.requests has the same information.
         .AddPrometheusExporter(prometheus => prometheus.ScopeInfoEnabled = false));
 

@@ -30,11 +30,14 @@ public sealed class S3VersionsTests(S3Server server) : S3Test(server)
     {
         await BackUpTwiceAsync();
 
-        await PruneAsync((request, forward) => request.RequestUri!.PathAndQuery.Contains(".gz?versionId", StringComparison.Ordinal)
+        await PruneAsync((request, forward) => IsVersionOfData(request.RequestUri!)
             ? RefuseAsync(HttpStatusCode.Forbidden, "AccessDenied")
             : forward());
 
         Assert.Contains("NoncurrentVersionExpiration", Assert.Single(_warnings), StringComparison.Ordinal);
+
+        static bool IsVersionOfData(Uri url) =>
+            url.AbsolutePath.EndsWith(".gz", StringComparison.Ordinal) && url.Query.Contains("versionId=", StringComparison.Ordinal);
     }
 
     [Theory]
