@@ -41,6 +41,8 @@ internal static partial class DirectedChains
         [Mutant.GateForever] = new(TokenOfALostDisk, "no node can serve"),
         [Mutant.NodesGiveNoIds] = new(AddWhoseFirstCoordinatorHangs, "was removed, but"),
         [Mutant.SettledUnasked] = new(RemoveOfAnAddThatAnotherNodeRepeated, "was removed, but"),
+        [Mutant.SettledAcrossRestart] = new(AttemptThatEscapesARound, "was removed, but"),
+        [Mutant.SettledRightAfterRestart] = new(mutant => AttemptThatOutlivesItsDisk(mutant, asksItself: false), "was removed, but"),
         [Mutant.EntersUnknown] = new(IncrementThatANewNodeRepeated, "the sum of the increments"),
         [Mutant.ExpiredAccepted] = new(AddThatIsRepeatedTooLate, "was removed, but"),
         [Mutant.FeedGapsIgnored] = new(ChangeThatAWatcherMissed, "but the watcher received"),

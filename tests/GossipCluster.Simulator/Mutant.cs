@@ -189,6 +189,12 @@ public enum Mutant
     /// <summary>Ids of writes: a write counts as settled although other nodes may have done it too.</summary>
     SettledUnasked,
 
+    /// <summary>Ids of writes: the answer of a node counts although the node has restarted since the round began.</summary>
+    SettledAcrossRestart,
+
+    /// <summary>Ids of writes: a round counts although messages of a process that has ended before it may still arrive.</summary>
+    SettledRightAfterRestart,
+
     /// <summary>Ids of writes: a new node takes part in the ring before any member knows of it.</summary>
     EntersUnknown,
 

@@ -22,7 +22,8 @@ internal sealed partial class Scenario
     public Scenario(
         Mutant mutant, int nodes, int n, int logEntriesMax = 1000, int logDeltaBytesMax = 1 << 20, int partBytesMax = 64 << 10,
         bool isWatched = false, bool expires = false, int deferredMax = 1000, int? members = null, TimeSpan? turnTime = null,
-        bool sendsEarly = true, bool hasOlderCounters = false, bool usesCovers = false, string? diskType = null)
+        bool sendsEarly = true, bool hasOlderCounters = false, bool usesCovers = false, string? diskType = null,
+        TimeSpan? messageLifetimeMax = null)
     {
         _world = new Simulation(PlanOf(nodes, n) with
         {
@@ -38,6 +39,7 @@ internal sealed partial class Scenario
             HasOlderCounters = hasOlderCounters,
             Cools = diskType is not null,
             DiskType = diskType,
+            MessageLifetimeMax = messageLifetimeMax,
         });
         Begin();
     }

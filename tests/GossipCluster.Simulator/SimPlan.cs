@@ -43,6 +43,9 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     /// <summary>The longest delay of a message, in milliseconds of virtual time. After that it is lost.</summary>
     public int DelayMax { get; init; } = 60;
 
+    /// <summary>How long nodes expect messages, if a scenario holds them for longer than <see cref="DelayMax"/>.</summary>
+    public TimeSpan? MessageLifetimeMax { get; init; }
+
     /// <summary>The longest time in milliseconds until a node detects that another one is reachable or unreachable.</summary>
     public int DetectorDelayMax { get; init; } = 30;
 
@@ -181,7 +184,7 @@ internal sealed record SimPlan(int Seed, Mutant Mutant = Mutant.None)
     {
         Replica = Replica,
         Replication = Replication,
-        MessageLifetimeMax = TimeSpan.FromMilliseconds(DelayMax),
+        MessageLifetimeMax = MessageLifetimeMax ?? TimeSpan.FromMilliseconds(DelayMax),
         Audit = new AuditOptions { Enabled = false },
         Feeds = new FeedLimits { PartBytesMax = 1 },
         SendEarly = SendsEarly,

@@ -39,6 +39,13 @@ internal sealed class SimReplicaRules(Simulation world, SimNode node, Replica ow
 
     public override bool MaySettle(bool hasAll) => world.Mutant == Mutant.SettledUnasked || base.MaySettle(hasAll);
 
+    public override bool SpeaksForEarlierProcesses(TimeSpan uptimeAtRoundStart, TimeSpan messageLifetimeMax) => world.Mutant switch
+    {
+        Mutant.SettledAcrossRestart => true,
+        Mutant.SettledRightAfterRestart => base.SpeaksForEarlierProcesses(uptimeAtRoundStart, TimeSpan.Zero),
+        _ => base.SpeaksForEarlierProcesses(uptimeAtRoundStart, messageLifetimeMax),
+    };
+
     public override bool IsExpired(WriteId id, long refusedUpTo) => world.Mutant != Mutant.ExpiredAccepted && base.IsExpired(id, refusedUpTo);
 
     public override bool Learn(Watermarks watermarks, Replica replica, NodeName from, Stamp stamp)

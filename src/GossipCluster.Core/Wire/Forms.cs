@@ -77,6 +77,15 @@ public static partial class Forms
     public static Form<T?> OptionalValue<T>(Form<T> form)
         where T : struct => Optional(form.As<T?>(value => value, value => value!.Value));
 
+    /// <summary>A last field that an older form of a message lacks. Null takes no bytes, so it gives the older form.</summary>
+    public static Form<T?> Appended<T>(Form<T> form)
+        where T : struct => new(
+        (ref reader) => reader.AtEnd ? null : form.Read(ref reader),
+        (writer, value) =>
+        {
+            if (value is { } present) form.Write(writer, present);
+        });
+
     /// <summary>The count of the elements, then the elements. Each must take at least one byte.</summary>
     public static Form<IReadOnlyList<T>> ListOf<T>(Form<T> element, int countMax = int.MaxValue) => new(
         (ref reader) =>

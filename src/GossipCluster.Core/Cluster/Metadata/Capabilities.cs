@@ -20,6 +20,9 @@ public enum Capability : byte
 
     /// <summary>Reads a bucket type whose values are on disk, and replaces a lost row of a peer.</summary>
     ValuesOnDisk = 47,
+
+    /// <summary>Reads how long a node has been running, in the answers with which writes are settled.</summary>
+    Uptimes = 48,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -40,7 +43,7 @@ public readonly record struct Capabilities(ulong Bits)
         "decisions", "exact-counts", "broadcasts", "origins", "timed-covers", "replacing", "summaries", "successions", "removals",
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
         "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections", "consumer-groups",
-        "bitmaps", "key-events", "name-feeds", "first-primary", "typed-edits", "free-queries", "values-on-disk",
+        "bitmaps", "key-events", "name-feeds", "first-primary", "typed-edits", "free-queries", "values-on-disk", "uptimes",
     ];
 
     /// <summary>All capabilities of this version.</summary>

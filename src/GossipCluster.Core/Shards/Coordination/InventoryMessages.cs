@@ -24,7 +24,10 @@ internal sealed record InventoryReply(ulong Call, int ShardCount, long Ring, lon
 {
     public static readonly Form<InventoryReply> Form = Fields(
         Varint, Number(1, Partitions.CountMax, "a number of shards"), Long, Long,
-        ListOf(Number(0, Partitions.CountMax - 1, "a partition"), Partitions.CountMax),
-        (call, shards, ring, refused, held) => new InventoryReply(call, shards, ring, refused, held),
-        m => (m.Call, m.ShardCount, m.Ring, m.RefusedUpTo, m.Held));
+        ListOf(Number(0, Partitions.CountMax - 1, "a partition"), Partitions.CountMax), Appended(Milliseconds(0, int.MaxValue)),
+        (call, shards, ring, refused, held, uptime) => new InventoryReply(call, shards, ring, refused, held) { Uptime = uptime },
+        m => (m.Call, m.ShardCount, m.Ring, m.RefusedUpTo, m.Held, m.Uptime));
+
+    /// <summary>How long the shard has been running; null if the sender or the receiver is of the previous release.</summary>
+    public TimeSpan? Uptime { get; init; }
 }

@@ -8,7 +8,8 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// <summary>Stands for the replica of a node that is no primary of a partition and holds nothing of it.</summary>
 /// <param name="RingVersion">The ring that the node sees.</param>
 /// <param name="RefusedUpTo">The node starts no more attempts of writes with ids up to then.</param>
-internal readonly record struct EmptyReplica(long RingVersion, long RefusedUpTo)
+/// <param name="Uptime">How long the node has been running; null if it or the asking node is of the previous release.</param>
+internal readonly record struct EmptyReplica(long RingVersion, long RefusedUpTo, TimeSpan? Uptime)
 {
     private static readonly UInt128 Root = new MerkleTree().Root;
 
@@ -21,7 +22,7 @@ internal readonly record struct EmptyReplica(long RingVersion, long RefusedUpTo)
     /// <summary>What a real replica would answer; null if it would be silent.</summary>
     public object? Answer(object question) => question switch
     {
-        PeerMessage.StampRequest request => new PeerMessage.StampReply(request.Number, Stamp, Root, RefusedUpTo),
+        PeerMessage.StampRequest request => new PeerMessage.StampReply(request.Number, Stamp, Root, RefusedUpTo) { Uptime = Uptime },
         PeerMessage.SyncRequest request => new PeerMessage.SyncPart(request.Request, [], IsComplete: true, Stamp),
         CoordinationMessage.ClockRequest request => new CoordinationMessage.ClockReply(request.Call, DotSet.Empty, []),
         BallotsRequest request => request.Ring == RingVersion ? new BallotsReply(request.Call, [], DotSet.Empty) : null,

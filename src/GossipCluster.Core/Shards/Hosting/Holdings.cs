@@ -1,3 +1,4 @@
+using GossipCluster.Core.Causality;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Replication;
 
@@ -6,15 +7,6 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// <summary>Tells other nodes what this shard holds, and answers for the partitions of which it has no replica.</summary>
 internal sealed class Holdings(ShardContext shard, HostedReplicas replicas) : ShardPart
 {
-    private EmptyReplica Empty
-    {
-        get
-        {
-            var oldestRunningId = shard.Parts.Min(part => part.OldestRunningId(hosted: null));
-            return new EmptyReplica(shard.View.Ring.Version, Settling.FinishedUpTo(shard.RefusedUpTo, oldestRunningId));
-        }
-    }
-
     public override void AddRoutes(Routes routes) => routes.On<InventoryRequest>(Answer);
 
     /// <summary>Handles a message that would otherwise create a replica for nothing. Returns false for all others.</summary>
@@ -24,19 +16,26 @@ internal sealed class Holdings(ShardContext shard, HostedReplicas replicas) : Sh
         if (!isQuestion && message is not PeerMessage.Know) return false;
         if (replicas.Find(at.Replica) is not null || !shard.View.HasRing || shard.IsPrimary(at.Replica, shard.Self)) return false;
 
-        if (isQuestion && Empty.Answer(message) is { } answer) shard.SendAny(at.From, at.Replica, answer);
+        if (isQuestion && EmptyFor(at.From).Answer(message) is { } answer) shard.SendAny(at.From, at.Replica, answer);
         return true;
     }
 
     private void Answer(Arrival at, InventoryRequest request)
     {
         if (!shard.View.HasRing) return;
-        var empty = Empty;
+        var empty = EmptyFor(at.From);
         var knowsPrimaries = request.Ring == empty.RingVersion;
         var held = replicas.All.Where(hosted => hosted.Protocol.IsPrimary ? !knowsPrimaries : shard.Rules.IsListed(!IsEmpty(hosted)));
         int[] partitions = [.. held.Select(hosted => hosted.Address.Partition).Distinct()];
-        var reply = new InventoryReply(request.Call, shard.Count, empty.RingVersion, empty.RefusedUpTo, partitions);
+        var reply = new InventoryReply(request.Call, shard.Count, empty.RingVersion, empty.RefusedUpTo, partitions) { Uptime = empty.Uptime };
         shard.Effects.Send(at.From, at.Replica, reply);
+    }
+
+    private EmptyReplica EmptyFor(NodeName asker)
+    {
+        var oldestRunningId = shard.Parts.Min(part => part.OldestRunningId(hosted: null));
+        var finishedUpTo = Settling.FinishedUpTo(shard.RefusedUpTo, oldestRunningId);
+        return new EmptyReplica(shard.View.Ring.Version, finishedUpTo, shard.UptimeFor(asker));
     }
 
     /// <summary>True if a fallback would answer every question like an <see cref="EmptyReplica"/>, and at once.</summary>

@@ -104,6 +104,10 @@ public sealed class HostedReplica : IReplicaHost, IRoundReplica
 
     TimeSpan IReplicaHost.RetryWindow => _shard.View.RetryWindow;
 
+    TimeSpan IReplicaHost.MessageLifetimeMax => _shard.Options.MessageLifetimeMax;
+
+    TimeSpan IReplicaHost.Uptime => _shard.Clock.Uptime;
+
     long IReplicaHost.OldestRunningId => _shard.Parts.Min(part => part.OldestRunningId(this));
 
     bool IReplicaHost.SendsEarly => _shard.Options.SendEarly;
@@ -152,6 +156,8 @@ public sealed class HostedReplica : IReplicaHost, IRoundReplica
     bool IRoundHost.Reaches(NodeName node) => _shard.Reaches(node);
 
     IEnumerable<NodeName> IReplicaHost.FindDeparted() => _shard.FindDeparted();
+
+    TimeSpan? IReplicaHost.UptimeFor(NodeName peer) => _shard.UptimeFor(peer);
 
     bool IReplicaHost.IsLongAway(NodeName node) => _shard.IsLongAway(node);
 

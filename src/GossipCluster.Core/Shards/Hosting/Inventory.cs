@@ -34,6 +34,6 @@ internal sealed class Inventory(NodeName node, Ring ring)
     {
         if (ShardCount is not { } count || !_replies.TryGetValue(address.Partition % count, out var reply)) return null;
         if (reply.Held.Contains(address.Partition) || ring.IsPrimary(node, address.Partition, address.N)) return null;
-        return new EmptyReplica(reply.Ring, reply.RefusedUpTo);
+        return new EmptyReplica(reply.Ring, reply.RefusedUpTo, reply.Uptime);
     }
 }

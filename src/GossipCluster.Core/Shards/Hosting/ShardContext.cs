@@ -1,4 +1,5 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Types;
 using GossipCluster.Core.Shards.Replication;
 using GossipCluster.Core.Shards.Rounds;
@@ -187,6 +188,9 @@ public sealed class ShardContext : IRoundHost
             if (node != Self && AwayFor(node) < DepartedPatience) yield return node;
         }
     }
+
+    /// <summary>How long this shard has been running; null if the peer cannot read that in an answer.</summary>
+    internal TimeSpan? UptimeFor(NodeName peer) => View.Can(peer, Capability.Uptimes) ? Clock.Uptime : null;
 
     /// <summary>True if a node has not been reachable for an hour.</summary>
     internal bool IsLongAway(NodeName node) => AwayFor(node) >= AbsentPatience;

@@ -14,6 +14,12 @@ internal interface IReplicaHost : IRoundHost
     /// <summary>How far <see cref="RefusedUpTo"/> is behind a node's clock.</summary>
     TimeSpan RetryWindow { get; }
 
+    /// <summary>The time after which a message either was delivered or never will be.</summary>
+    TimeSpan MessageLifetimeMax { get; }
+
+    /// <summary>How long this node has been running on its present data.</summary>
+    TimeSpan Uptime { get; }
+
     /// <summary>When the oldest id was made that a node has given to a write which still runs here. Such ids do not expire.</summary>
     /// <remarks>A proposal that may still be written counts as such a write: <see cref="Ballots.SettlesUpTo"/>.</remarks>
     long OldestRunningId { get; }
@@ -23,6 +29,9 @@ internal interface IReplicaHost : IRoundHost
 
     /// <summary>Returns the nodes that were removed from the ring, and from which data may still arrive.</summary>
     IEnumerable<NodeName> FindDeparted();
+
+    /// <summary>The <see cref="Uptime"/>; null if the peer cannot read it in an answer.</summary>
+    TimeSpan? UptimeFor(NodeName peer);
 
     /// <summary>True if nobody waits for a node any more before expired data is deleted.</summary>
     bool IsLongAway(NodeName node);

@@ -108,7 +108,11 @@ public abstract record PeerMessage
     /// <param name="Stamp">The state of the answering replica.</param>
     /// <param name="Items">Its <see cref="Data.Replicas.Replica.ComparableRoot"/>.</param>
     /// <param name="RefusedUpTo">The node refuses writes with ids from before then (<see cref="WriteId.MadeAt"/>).</param>
-    public sealed record StampReply(ulong Number, Stamp Stamp, UInt128 Items, long RefusedUpTo) : PeerMessage;
+    public sealed record StampReply(ulong Number, Stamp Stamp, UInt128 Items, long RefusedUpTo) : PeerMessage
+    {
+        /// <summary>How long the node has been running; null if the sender or the receiver is of the previous release.</summary>
+        public TimeSpan? Uptime { get; init; }
+    }
 
     /// <summary>The sender's current state. No answer.</summary>
     public sealed record Know(Stamp Stamp) : PeerMessage;

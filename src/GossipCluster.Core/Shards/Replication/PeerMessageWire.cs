@@ -39,7 +39,9 @@ public static class PeerMessageWire
         (9, Records.As(records => new IdCompactions(records), m => m.Records)),
         (10, Fixed64.As(number => new StampRequest(number), m => m.Number)),
         (11, Fields(
-            Fixed64, Stamp, Fixed128, Long, (number, stamp, items, refused) => new StampReply(number, stamp, items, refused), m => (m.Number, m.Stamp, m.Items, m.RefusedUpTo))),
+            Fixed64, Stamp, Fixed128, Long, Appended(Milliseconds(0, int.MaxValue)),
+            (number, stamp, items, refused, uptime) => new StampReply(number, stamp, items, refused) { Uptime = uptime },
+            m => (m.Number, m.Stamp, m.Items, m.RefusedUpTo, m.Uptime))),
         (12, Stamp.As(stamp => new Know(stamp), m => m.Stamp)),
         (13, Record.Form.As(record => new Repair(record), m => m.KeyState)),
         (14, Fields(ListOf(Varint), Stamp, (ops, stamp) => new ReplicatedAll(ops, stamp), m => (m.Ops, m.Stamp))),

@@ -56,6 +56,10 @@ internal class ReplicaRules
     /// <summary>Writes are settled only if this replica has everything that the other members had when they refused them.</summary>
     public virtual bool MaySettle(bool hasAll) => hasAll;
 
+    /// <summary>A node's answer settles writes only if all messages of its earlier processes had arrived when the round began.</summary>
+    public virtual bool SpeaksForEarlierProcesses(TimeSpan uptimeAtRoundStart, TimeSpan messageLifetimeMax) =>
+        uptimeAtRoundStart >= messageLifetimeMax;
+
     /// <summary>Expired data is deleted only up to the time that the clocks of all members have passed.</summary>
     public virtual long PassedUpTo(long ofAllMembers) => ofAllMembers;
 

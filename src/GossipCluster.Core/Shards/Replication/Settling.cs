@@ -13,6 +13,12 @@ namespace GossipCluster.Core.Shards.Replication;
 /// Each primary regularly asks all members and removed nodes which ids they refuse, and for their clocks. So nothing settles while a member
 /// is unreachable. A primary waits only 10 minutes for a removed node that is unreachable, because notes and ids would otherwise grow
 /// forever.
+/// <para>
+/// A round finds each attempt, because the node that has applied it still has it. But a node that has restarted may have lost its disk,
+/// after it has sent the attempt to a node that had already answered. No node can tell that its own disk is old. So a round settles nothing
+/// unless all nodes had been running for the lifetime of a message when it began. The cost is that notes stay that much longer after each
+/// restart. Expired keys do not wait for that: a renewal that they miss was lost with its disk.
+/// </para>
 /// </remarks>
 internal sealed class Settling(
     Replica replica, ReplicaRole role, GroupCommit commit, IReplicaHost host, ReplicaRules rules, Func<ulong> random)
@@ -33,6 +39,8 @@ internal sealed class Settling(
     private ulong _number;
     private long _upTo;
     private long _startedAt;
+    private TimeSpan _uptimeAtStart;
+    private bool _followsRestart;
     private DotSet _clockAtStart = DotSet.Empty;
     private DotSet _commonClock = DotSet.Empty;
 
@@ -76,6 +84,8 @@ internal sealed class Settling(
     private void Ask()
     {
         _startedAt = replica.Now();
+        _uptimeAtStart = host.Uptime;
+        _followsRestart = HasRestarted(host.Uptime);
         _number = random();
         _upTo = FinishedUpTo(host.RefusedUpTo, host.OldestRunningId);
         _clockAtStart = replica.Clock;
@@ -103,7 +113,10 @@ internal sealed class Settling(
     {
         var finishedUpTo = FinishedUpTo(host.RefusedUpTo, host.OldestRunningId);
         commit.WhenDurable(() =>
-            host.Send(from, new PeerMessage.StampReply(request.Number, commit.Stamp, replica.ComparableRoot, finishedUpTo)));
+        {
+            var reply = new PeerMessage.StampReply(request.Number, commit.Stamp, replica.ComparableRoot, finishedUpTo);
+            host.Send(from, reply with { Uptime = host.UptimeFor(from) });
+        });
     }
 
     public void Receive(NodeName from, PeerMessage.StampReply reply)
@@ -112,6 +125,7 @@ internal sealed class Settling(
         if (_round?.Receive(from, reply.Stamp.Clock) != true) return;
 
         _upTo = Math.Min(_upTo, reply.RefusedUpTo);
+        if (reply.Uptime is { } uptime) _followsRestart |= HasRestarted(uptime);
         if (reply.Stamp.IsPrimary || !reply.Stamp.Clock.IsEmpty) _commonClock = _commonClock.Intersect(reply.Stamp.Clock);
         if (_round.IsNearEnd) Settle();
     }
@@ -127,6 +141,13 @@ internal sealed class Settling(
         commit.Finish(replica.Cleanup.StageSettled(step, Deletes, commit.StartSlices()));
     }
 
+    /// <summary>True if a node with this uptime has started during the current round, or shortly before it.</summary>
+    private bool HasRestarted(TimeSpan uptime)
+    {
+        var roundAge = host.Uptime - _uptimeAtStart;
+        return !rules.SpeaksForEarlierProcesses(uptime - roundAge, host.MessageLifetimeMax);
+    }
+
     private void Settle()
     {
         // SettledUpTo must not change while work on a key is paused. That work could otherwise keep a removed item and delete the note that hides it.
@@ -140,8 +161,9 @@ internal sealed class Settling(
         var passed = Math.Min(_startedAt, _upTo + (long)host.RetryWindow.TotalMilliseconds);
         replica.Settled.PassedUpTo = Math.Max(replica.Settled.PassedUpTo, rules.PassedUpTo(passed));
 
-        // Nodes that are not in the ring yet may have other attempts of the same writes, and what a remove has not seen.
-        if (role.WasAlone) return;
+        // Nodes that are not in the ring yet, and messages of a process that has ended, may have other attempts of the same writes, and
+        // what a remove has not seen.
+        if (role.WasAlone || _followsRestart) return;
         replica.Settled.UpTo = Math.Max(replica.Settled.UpTo, _upTo);
         replica.Settled.CompleteSince = _clockAtStart;
         Agree();

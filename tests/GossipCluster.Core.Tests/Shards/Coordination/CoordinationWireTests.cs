@@ -59,6 +59,7 @@ public sealed class CoordinationWireTests
         new RemovedRequest(3, Clock, [new NamedItems(Key, [(new byte[] { 1, 1 }, new Dot(TestReplicas.Id(0), 7))])]),
         new RemovedReply(3, [0, 500]),
         new InventoryReply(3, ShardCount: 2, Ring: 17, RefusedUpTo: 99, Held: [0, 65_535]),
+        new InventoryReply(3, ShardCount: 2, Ring: 17, RefusedUpTo: 99, Held: []) { Uptime = TimeSpan.FromHours(1) },
         new VotersRequest(3, Voters, WantedRecord.WithOwed, new VotingRecord([new Ballot("redis", Term, Slot: null)], Clock)),
         new VotersReply(3, Voters, 17, Record: null) { IsRecovered = true, Readiness = new Readiness(IsFilled: true, MayLead: false) },
         new VotersReply(3, Voters, 17, Record: null) { NVals = [3, 5] },

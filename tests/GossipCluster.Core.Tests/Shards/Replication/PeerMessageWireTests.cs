@@ -29,6 +29,7 @@ public sealed class PeerMessageWireTests
         new PeerMessage.IdCompactions(Records[..1]),
         new PeerMessage.StampRequest(7),
         new PeerMessage.StampReply(7, Stamp, new UInt128(1, 2), 1_700_000_000_000),
+        new PeerMessage.StampReply(7, Stamp, new UInt128(1, 2), 1_700_000_000_000) { Uptime = TimeSpan.FromHours(1) },
         new PeerMessage.Know(Stamp with { RingVersion = 0 }),
         new PeerMessage.Repair(Records[^1]),
         new PeerMessage.RowRequest(Key.Of("archive", "b", "k"), Stamp.Clock),
@@ -88,6 +89,23 @@ public sealed class PeerMessageWireTests
     public void The_binary_form_does_not_change() => Assert.Equal(
         "0102AC0201" + "02" + "0161001000000000000001" + "00" + "06" + "0162011000000000000001" + "02" + "00" + "FFFFFFFFFFFFFFFF3F" + "01000000",
         Convert.ToHexString(Bytes(new PeerMessage.Replicated(300, true, Stamp))));
+
+    [Theory]
+    [InlineData(null, "")]
+    [InlineData(0, "00")]
+    [InlineData(300, "AC02")]
+    public void An_uptime_follows_the_answer_of_the_previous_release(int? milliseconds, string appended)
+    {
+        const string ofPrevious = "010B0700000000000000" + "000501000000" + "02000000000000000100000000000000" + "63";
+        TimeSpan? uptime = milliseconds is { } count ? TimeSpan.FromMilliseconds(count) : null;
+        var stamp = new Stamp(DotSet.Empty, 5, IsPrimary: true, HasSynced: false);
+
+        var bytes = Bytes(new PeerMessage.StampReply(7, stamp, new UInt128(1, 2), 99) { Uptime = uptime });
+
+        Assert.Equal(ofPrevious + appended, Convert.ToHexString(bytes));
+        Assert.True(PeerMessageWire.TryRead(bytes, out var read, out _));
+        Assert.Equal(uptime, Assert.IsType<PeerMessage.StampReply>(read).Uptime);
+    }
 
     private static byte[] Bytes(PeerMessage message)
     {

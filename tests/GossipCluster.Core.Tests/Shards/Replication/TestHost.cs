@@ -34,6 +34,10 @@ internal sealed class TestHost : IReplicaHost
 
     public TimeSpan RetryWindow => TimeSpan.Zero;
 
+    public TimeSpan MessageLifetimeMax => TimeSpan.Zero;
+
+    public TimeSpan Uptime => TimeSpan.Zero;
+
     public bool SendsEarly => false;
 
     public long OldestRunningId => long.MaxValue;
@@ -43,6 +47,8 @@ internal sealed class TestHost : IReplicaHost
     public bool Reaches(NodeName node) => !Unreachable.Contains(node);
 
     public IEnumerable<NodeName> FindDeparted() => [];
+
+    public TimeSpan? UptimeFor(NodeName peer) => Uptime;
 
     public bool IsLongAway(NodeName node) => false;
 

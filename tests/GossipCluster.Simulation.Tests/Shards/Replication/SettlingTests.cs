@@ -2,7 +2,7 @@ using GossipCluster.Core.Cluster.Placement;
 
 namespace GossipCluster.Simulation.Tests.Shards.Replication;
 
-/// <summary>How long settling waits for a removed node that has another attempt of a write.</summary>
+/// <summary>How long settling waits for a removed or restarted node that may have another attempt of a write.</summary>
 public sealed class SettlingTests
 {
     private readonly Scenario _world = new(Mutant.None, nodes: 3, n: 1);
@@ -43,6 +43,38 @@ public sealed class SettlingTests
         Return();
 
         Assert.Equal(elements, _world.Value(Primary));
+    }
+
+    [Fact]
+    public void A_node_that_has_just_lost_its_disk_settles_nothing()
+    {
+        DirectedChains.AttemptThatOutlivesItsDisk(Mutant.None, asksItself: true);
+
+        var broken = Assert.Throws<InvariantException>(
+            () => DirectedChains.AttemptThatOutlivesItsDisk(Mutant.SettledAcrossRestart, asksItself: true));
+        Assert.Contains("was removed, but", broken.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Writes_settle_again_when_the_messages_from_before_a_restart_have_arrived(int n)
+    {
+        var world = new Scenario(Mutant.None, nodes: 3, n, messageLifetimeMax: TimeSpan.FromMinutes(1));
+        var add = world.AddOnce(world[0], "p");
+        world.Pass(seconds: 60);
+        world.Crash(world[2]);
+        world.Start(world[2]);
+
+        world.Pass(seconds: 59);
+        world.TrySettle(world[0]);
+        Assert.False(IsSettled());
+
+        world.Pass(seconds: 1);
+        world.TrySettle(world[0]);
+        Assert.True(IsSettled());
+
+        bool IsSettled() => world[0].ReplicaOf(0).Settled.UpTo >= add.Id!.Value.MadeAt;
     }
 
     private void RemoveAndWait(int minutes)
