@@ -28,7 +28,7 @@ internal sealed partial class BucketCopy
 
         var repeat = Draft(failed.Steps, now, [failed]);
         if (failed.Refusal?.Error == Refusal.Repeated)
-            repeat = repeat with { Repeats = null, Replaces = null, Awaits = null, LostPlace = null, IsDone = false };
+            repeat = repeat with { Repeats = null, Replaces = null, Awaits = null, Splits = null, LostPlace = null, IsDone = false };
         return Enqueue(repeat, [failed]);
     }
 
@@ -73,7 +73,8 @@ internal sealed partial class BucketCopy
     public Change? Resolve(IReadOnlyList<Change> failed, IReadOnlyList<Step> steps, DateTimeOffset now, IEnumerable<LeftPart>? left = null)
     {
         var hasResult = !steps.All(step => step.OnlyDefaults);
-        var rests = new Remainders(Stored, hasResult).Of(left is not null && _rules.KeepsRemainders ? left : []);
+        var remainders = new Remainders(Stored, hasResult, left is not null && _rules.KeepsRemainders ? left : []);
+        var rests = remainders.ToChanges();
         if (!hasResult)
         {
             Dismiss(failed, isResolved: true, rests);
@@ -85,7 +86,7 @@ internal sealed partial class BucketCopy
             attempt = attempt with { AtRestore = parked.AtRestore, MadeAt = parked.MadeAt, Behind = parked.Behind };
 
         if (rests.Count > 0 && Version > 2 && State.SendsReports && _rules.RemaindersAwaitResults)
-            (attempt, rests) = Remainders.Ordered(attempt, rests);
+            (attempt, rests) = remainders.Ordered(attempt);
         if (ChangeLimits.Check(attempt) is { } excess) throw excess.ToException();
 
         Enqueue(attempt, failed, rests);
@@ -135,11 +136,11 @@ internal sealed partial class BucketCopy
         Stored.Commit(write);
     }
 
-    private void TakeResolutions(SyncReply reply)
+    private void TakeResolutions(SyncRequest request, SyncReply reply)
     {
         var write = new BucketWrite(State);
         if (!State.IsRecovering) RemoveFailed(_resolvedLines.Expired(), repeat: null, write);
-        foreach (var failed in _resolvedLines.In(reply))
+        foreach (var failed in _resolvedLines.In(reply, request.Open))
         {
             var resolved = write.Changes.GetValueOrDefault(failed.Id) ?? failed;
             write.Changes[failed.Id] = resolved with { State = ChangeState.Resolved, ResolvedAt = State.Age };

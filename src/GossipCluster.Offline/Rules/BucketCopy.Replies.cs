@@ -36,7 +36,7 @@ internal sealed partial class BucketCopy
         write.State = IsIdle(write, lastSync) ? State : write.State with { LastSync = lastSync };
         var received = CommitAndDescribe(write, outcomes);
 
-        TakeResolutions(reply);
+        TakeResolutions(request, reply);
         if (outcomes.HasFoundFork || !CanContinueRun(reply.Outcomes)) EndRun();
         _newest = null;
         _progress = progress;

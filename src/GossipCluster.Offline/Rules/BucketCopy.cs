@@ -189,6 +189,7 @@ internal sealed partial class BucketCopy
             Repeats = firsts.FirstOrDefault(),
             Replaces = firsts is [_, _, ..] ? firsts[1..] : null,
             Awaits = awaited is [] ? null : awaited,
+            Splits = Split.Of(replaced),
             LostPlace = replaced.Select(failed => failed.LostPlace).FirstOrDefault(place => place is not null),
             IsDone = replaced.Any(failed => failed.IsDone),
             IsMerged = replaced is [_, _, ..] or [{ IsMerged: true }],

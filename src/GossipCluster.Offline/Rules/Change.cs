@@ -58,6 +58,9 @@ internal sealed record Change(
     /// <summary>The lines that must have taken effect before it: see <see cref="Conflicts.Remainders"/>.</summary>
     public IReadOnlyList<ulong>? Awaits { get; init; }
 
+    /// <summary>The splits from which it has come. They show that it is needless if a whole change is resolved.</summary>
+    public IReadOnlyList<Split>? Splits { get; init; }
+
     /// <summary>The versions of the documents that it was made on, unless they were 0.</summary>
     /// <remarks>Only migrated members are listed, until a document <see cref="LeavingDocuments">leaves the device</see>.</remarks>
     public IReadOnlyList<DocumentVersion>? Versions { get; init; }

@@ -52,6 +52,9 @@ internal sealed record DeviceRules
     /// <summary>Otherwise such steps count twice if the web application resolves both them and the whole change.</summary>
     public bool RemaindersAwaitResults { get; init; } = true;
 
+    /// <summary>Otherwise such steps stay listed as failed after the web application has resolved the whole change.</summary>
+    public bool ResolvesParts { get; init; } = true;
+
     /// <summary>Otherwise an acknowledged change is not shown until its documents arrive.</summary>
     public bool KeepsStepsUntilDownload { get; init; } = true;
 

@@ -8,19 +8,32 @@ namespace GossipCluster.Offline.Rules.Conflicts;
 /// The web application may have the report of the whole change, which must exclude its remainder. So a remainder takes effect only after
 /// the result, which has the line of the whole change. Without a result, the remainder has that line itself.
 /// </remarks>
-internal sealed class Remainders(StoredBucket stored, bool hasResult)
+internal sealed class Remainders(StoredBucket stored, bool hasResult, IEnumerable<LeftPart> left)
 {
-    /// <summary>Gives the result one further line for each remainder, and lets the remainder wait for that line.</summary>
-    public static (Change Result, List<Change> Rests) Ordered(Change result, List<Change> rests)
-    {
-        var lines = rests.ConvertAll(rest => new RepeatedChange(ChangeIds.Mix(rest.UniqueId, "result")));
-        var waiting = rests.Zip(lines, (rest, line) => rest with { Awaits = [line.Id] });
-        return (result with { Replaces = [.. result.Replaces ?? [], .. lines] }, [.. waiting]);
-    }
+    private readonly ILookup<long, LeftPart> _partsByChange =
+        left.OrderBy(part => part.Write.Change.Id).ToLookup(part => part.Write.Change.Id);
 
     /// <summary>One for each change that has such parts. They have no places in the outbox yet.</summary>
-    public List<Change> Of(IEnumerable<LeftPart> left) =>
-        [.. left.GroupBy(part => part.Write.Change.Id).OrderBy(parts => parts.Key).Select(RemainderOf)];
+    public List<Change> ToChanges() => [.. _partsByChange.Select(RemainderOf)];
+
+    /// <summary>Gives the result one further line for each remainder, and lets the remainder wait for that line.</summary>
+    public (Change Result, List<Change> Rests) Ordered(Change result)
+    {
+        List<Change> rests = [];
+        foreach (var parts in _partsByChange)
+        {
+            var rest = RemainderOf(parts);
+            var split = new Split([.. stored.Outbox.Failed[parts.Key].Lines()], rest.UniqueId);
+            rests.Add(rest with { Awaits = [split.ResultLine()], Splits = [.. rest.Splits ?? [], split] });
+            result = result with
+            {
+                Replaces = [.. result.Replaces ?? [], new RepeatedChange(split.ResultLine())],
+                Splits = [.. result.Splits ?? [], split],
+            };
+        }
+
+        return (result, rests);
+    }
 
     private static Step StepOf(IGrouping<Step, LeftPart> parts) =>
         Step.Edit(parts.Key.Key, EditStep.JsonOf(parts.Select(one => one.Part))) with { Fallback = Fallback.Wait, Class = parts.Key.Class };
@@ -33,9 +46,9 @@ internal sealed class Remainders(StoredBucket stored, bool hasResult)
         return steps.Aggregate(ofLines, (id, step) => ChangeIds.Mix(ChangeIds.Mix(id, step.Key), step.Json!));
     }
 
-    private Change RemainderOf(IEnumerable<LeftPart> parts)
+    private Change RemainderOf(IGrouping<long, LeftPart> parts)
     {
-        var whole = stored.Outbox.Failed[parts.First().Write.Change.Id];
+        var whole = stored.Outbox.Failed[parts.Key];
         Step[] steps = [.. parts.GroupBy(part => part.Write.Step).Select(StepOf)];
         var keys = steps.Select(step => step.Key).ToHashSet(StringComparer.Ordinal);
 
@@ -47,6 +60,7 @@ internal sealed class Remainders(StoredBucket stored, bool hasResult)
             UniqueId = id,
             Repeats = new RepeatedChange(id),
             Awaits = whole.Awaits,
+            Splits = whole.Splits,
             Attempts = Change.AttemptsMax,
             Versions = whole.Versions?.Where(version => keys.Contains(version.Key)).ToList(),
             Identities = whole.Identities?.Where(named => keys.Contains(named.Key)).ToDictionary(StringComparer.Ordinal),

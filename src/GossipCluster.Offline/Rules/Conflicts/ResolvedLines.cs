@@ -19,17 +19,20 @@ internal sealed class ResolvedLines(StoredBucket stored)
     {
         if (!stored.State.SendsReports) return [];
 
-        var lines = Open.SelectMany(change => change.Lines()).Except(_resolved).ToList();
+        var lines = Open.SelectMany(LinesToAsk).Except(_resolved).ToList();
         if (_askedCount >= lines.Count) _askedCount = 0;
         List<ulong> asked = [.. lines.Skip(_askedCount).Take(AskedMax)];
         _askedCount += AskedMax;
         return asked;
     }
 
-    public List<Change> In(SyncReply reply)
+    public List<Change> In(SyncReply reply, IReadOnlyList<ulong> asked)
     {
         _resolved.UnionWith(reply.Resolved);
-        return _resolved.Count == 0 ? [] : [.. Open.Where(change => _resolved.IsSupersetOf(change.Lines()))];
+        if (_resolved.Count == 0) return [];
+
+        if (stored.Rules.ResolvesParts) ResolveParts([.. asked.Except(reply.Resolved)]);
+        return [.. Open.Where(change => _resolved.IsSupersetOf(change.Lines()))];
     }
 
     /// <summary>The resolved changes that are older than any backup that the device can heal.</summary>
@@ -49,5 +52,21 @@ internal sealed class ResolvedLines(StoredBucket stored)
 
         stored.Commit(write);
         _resolved.Clear();
+    }
+
+    private static IEnumerable<ulong> LinesToAsk(Change change) =>
+        change.Lines().Concat((change.Splits ?? []).SelectMany(split => split.Whole.Append(split.ResultLine())));
+
+    /// <summary>If a whole change has taken effect without the result of its handler, neither that result nor its remainder can.</summary>
+    /// <remarks>The result's line must be missing in this reply. A reply from before the result was applied lacks it too.</remarks>
+    private void ResolveParts(HashSet<ulong> missing)
+    {
+        foreach (var split in Split.Of(Open) ?? [])
+        {
+            if (!missing.Contains(split.ResultLine()) || !_resolved.IsSupersetOf(split.Whole)) continue;
+
+            _resolved.Add(split.ResultLine());
+            _resolved.Add(split.Rest);
+        }
     }
 }

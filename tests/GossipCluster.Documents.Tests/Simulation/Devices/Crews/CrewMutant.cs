@@ -34,4 +34,7 @@ public enum CrewMutant
 
     /// <summary>The steps that a handler has left out can take effect beside the whole change.</summary>
     RemaindersAlone,
+
+    /// <summary>A device asks only for the own line of a remainder, which the resolution of the whole change does not name.</summary>
+    PartsStayListed,
 }

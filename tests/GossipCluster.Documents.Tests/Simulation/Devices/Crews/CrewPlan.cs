@@ -33,6 +33,7 @@ internal sealed record CrewPlan(CrewMutant Mutant, bool HasConflicts, bool HasRe
         KeepsResolvedChanges = Mutant != CrewMutant.ResolvedDropped,
         KeepsRemainders = Mutant != CrewMutant.NoRemainders,
         RemaindersAwaitResults = Mutant != CrewMutant.RemaindersAlone,
+        ResolvesParts = Mutant != CrewMutant.PartsStayListed,
     };
 
     public static CrewPlan Of(Random random, CrewMutant mutant) =>

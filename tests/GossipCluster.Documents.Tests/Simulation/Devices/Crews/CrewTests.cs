@@ -18,6 +18,7 @@ public sealed class CrewTests
         [CrewMutant.ResolvedDropped] = (NothingVanishes, 62),
         [CrewMutant.NoRemainders] = (NothingVanishes, 6),
         [CrewMutant.RemaindersAlone] = (CountsOnce, 1_015_867),
+        [CrewMutant.PartsStayListed] = (ResolvedLeaves, 2_149_410),
     };
 
     public static TheoryData<CrewMutant> Mutants => [.. Enum.GetValues<CrewMutant>().Skip(1)];

@@ -134,20 +134,11 @@ internal sealed class Laptop
 
         // A change that stands for several others stays until all of them are resolved.
         var open = Copy.Failed.Where(change => change is { State: ChangeState.Refused, IsParked: false, Replaces: null, Starts: not null });
-        foreach (var change in open) CheckListed(change, counted);
+        foreach (var change in open)
+            World.Require(ResolvedLeaves, !EntriesIn(change.Steps, _depot).Exists(counted.Contains), $"change {change.Id} of {User}");
 
         if (_plan is { HasConflicts: false, HasRestores: false })
             World.Require(FailuresHaveCause, Copy.FailedCount == 0, $"{User} has {Copy.Failed.FirstOrDefault()?.Refusal}");
-    }
-
-    /// <summary>A remainder stays listed if the office resolves its whole change. The node then refuses each repeat of it.</summary>
-    private void CheckListed(Change refused, HashSet<Entry> counted)
-    {
-        var counts = EntriesIn(refused.Steps, _depot).Exists(counted.Contains);
-        var isRemainder = refused.Refusal == Refusal.LeftOut || refused.Awaits is not null;
-        if (World.Checks.Excuses(ResolvedLeaves, counts && isRemainder)) return;
-
-        World.Require(ResolvedLeaves, !counts, $"change {refused.Id} of {User}");
     }
 
     private bool HasUnitOfJob(Change change, string key)
