@@ -17,6 +17,9 @@ internal static class PostgresBenchmark
         new Option<string[]>("--rows") { Description = "By default, all.", AllowMultipleArgumentsPerToken = true }
             .AcceptOnlyFromAmong([.. Row.All(orders: 0).Select(row => row.Name)]);
 
+    private static readonly Option<string> Baseline =
+        new("--baseline") { Description = "The folder of another published node, which takes the place of PostgreSQL." };
+
     private static readonly Option<bool> Keep =
         new("--keep") { Description = "For profiling: only load the nodes, print the command of each row, and wait for Ctrl-C." };
 
@@ -24,7 +27,7 @@ internal static class PostgresBenchmark
     {
         var command = new RootCommand("Documents and queries, beside PostgreSQL. Needs Debian's packages postgresql and wrk.")
         {
-            Programs, Rows, OrderCount, RoundCount, Seconds, WarmUp, Connections, Keep,
+            Programs, Rows, OrderCount, RoundCount, Seconds, WarmUp, Connections, Baseline, Keep,
         };
         command.SetAction(async (parsed, cancel) =>
         {
@@ -36,6 +39,7 @@ internal static class PostgresBenchmark
             await using var nodes = new GossipNodes(Path.GetFullPath(parsed.GetValue(Programs)!));
             await nodes.FormAsync();
             if (parsed.GetValue(Keep)) await KeepAsync(nodes, rows, turns, cancel);
+            else if (parsed.GetValue(Baseline) is { } baseline) await CompareWithNodesAsync(nodes, baseline, rows, turns, cancel);
             else await CompareAsync(nodes, rows, turns, cancel);
         });
 
@@ -50,6 +54,16 @@ internal static class PostgresBenchmark
         Console.WriteLine("The baseline is PostgreSQL. For growth, it is the same query on a tenth of the orders.");
         Console.WriteLine(Turns.Header);
         foreach (var row in rows) Console.WriteLine(await turns.CompareAsync(row, nodes, postgres, cancel));
+    }
+
+    private static async Task CompareWithNodesAsync(
+        GossipNodes nodes, string folder, IEnumerable<Row> rows, Turns turns, CancellationToken cancel)
+    {
+        await using var baseline = new GossipNodes(Path.GetFullPath(folder));
+        await baseline.FormAsync();
+        Console.WriteLine($"The baseline is the node in {folder}. For growth, it is the same query on a tenth of the orders.");
+        Console.WriteLine(Turns.Header);
+        foreach (var row in rows) Console.WriteLine(await turns.CompareAsync(row, nodes, baseline, cancel));
     }
 
     private static async Task KeepAsync(GossipNodes nodes, IEnumerable<Row> rows, Turns turns, CancellationToken cancel)
