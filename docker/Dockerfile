@@ -1,9 +1,9 @@
 # A node of GossipCluster, and the command `gossip` beside it. From the top of the source tree:
 #
-#   docker build -f docker/Dockerfile -t gossip-cluster:0.6.0 . &&
-#       docker run --rm -v n1:/data --entrypoint gossip gossip-cluster:0.6.0 secret --file /data/cluster-secret &&
+#   docker build -f docker/Dockerfile -t gossip-cluster:0.7.0 . &&
+#       docker run --rm -v n1:/data --entrypoint gossip gossip-cluster:0.7.0 secret --file /data/cluster-secret &&
 #       docker run -e GOSSIPCLUSTER__NAME=n1 -e GOSSIPCLUSTER__CLUSTER_SECRET_FILE=/data/cluster-secret -e GOSSIPCLUSTER__HTTP_PLAIN=on \
-#       -v n1:/data -p 127.0.0.1:8098:8098 gossip-cluster:0.6.0
+#       -v n1:/data -p 127.0.0.1:8098:8098 gossip-cluster:0.7.0
 #
 # The build needs BuildKit, which is the default from Docker 23 on. With Docker 20.10, set DOCKER_BUILDKIT=1.
 #
@@ -54,7 +54,7 @@ RUN install -d -m 1777 -o 1654 -g 1654 /system/data
 # It has no ICU and no time zones. The node needs neither: cultures are invariant, times are UTC.
 FROM mcr.microsoft.com/dotnet/aspnet:11.0.1-resolute-chiseled@sha256:a6fc620aae47a926d932f1e076c5f0e97028e39ae3619ddffb8bdc7570b163d4
 LABEL org.opencontainers.image.title="GossipCluster" \
-      org.opencontainers.image.version="0.6.0" \
+      org.opencontainers.image.version="0.7.0" \
       org.opencontainers.image.licenses="Apache-2.0" \
       org.opencontainers.image.description="A leaderless, always-writable, self-healing store of conflict-free replicated data types"
 WORKDIR /app

@@ -21,7 +21,7 @@
 name: gossip-cluster
 
 x-container: &container
-  image: gossip-cluster:0.6.0
+  image: gossip-cluster:0.7.0
   read_only: true
   tmpfs: /tmp
   cap_drop: [ALL]

@@ -114,7 +114,7 @@ spec:
           labelSelector: {matchLabels: {app: gossip}}
       containers:
         - name: node
-          image: gossip-cluster:0.6.0
+          image: gossip-cluster:0.7.0
           imagePullPolicy: IfNotPresent
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
