@@ -161,11 +161,16 @@ internal sealed class Settling(
         var passed = Math.Min(_startedAt, _upTo + (long)host.RetryWindow.TotalMilliseconds);
         replica.Settled.PassedUpTo = Math.Max(replica.Settled.PassedUpTo, rules.PassedUpTo(passed));
 
-        // Nodes that are not in the ring yet, and messages of a process that has ended, may have other attempts of the same writes, and
-        // what a remove has not seen.
-        if (role.WasAlone || _followsRestart) return;
-        replica.Settled.UpTo = Math.Max(replica.Settled.UpTo, _upTo);
-        replica.Settled.CompleteSince = _clockAtStart;
+        // Nodes that are not in the ring yet may have other attempts of the same writes, and what a remove has not seen.
+        if (role.WasAlone) return;
+
+        // So may the messages of a process that has ended. The common clock is still true, and counts only after a later round.
+        if (!_followsRestart)
+        {
+            replica.Settled.UpTo = Math.Max(replica.Settled.UpTo, _upTo);
+            replica.Settled.CompleteSince = _clockAtStart;
+        }
+
         Agree();
     }
 
