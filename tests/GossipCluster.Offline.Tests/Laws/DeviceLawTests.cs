@@ -45,6 +45,26 @@ public sealed class DeviceLawTests : JobTest
     }
 
     [Fact]
+    public async Task A_result_and_its_remainder_leave_the_device_if_the_office_resolves_the_whole_change_first()
+    {
+        await BeginAsync();
+        await EditAsync(Ann, job => job.Lines.RemoveAt(1));
+        await EditAsync(Bob, job => (job.Hours, job.Lines[1].Note) = (2, "gas leak"));
+        await SyncAsync();
+        Link.Proxy = request => request["changes"] is JsonArray { Count: > 0 } ? Link.Answer(503) : null;
+        Bob.OnConflict<Job>(conflict => conflict.Merged);
+        await FailingSyncAsync(Bob);
+        Assert.Equal((1, 1), (Bob.Status.WaitingCount, Bob.Status.FailedCount));
+
+        await _reported[0].Work!.ResolveAsync<Job>(OfflineAccess.Write, conflict => conflict.Mine, Cancel);
+        Link.Proxy = null;
+        Bob = await StartSyncedAsync("bob");
+
+        var job = await SyncAsync();
+        Assert.Equal(("1 2gas leak", 2m, 0), (job.Checklist(), job.Hours, Bob.Status.FailedCount));
+    }
+
+    [Fact]
     public async Task A_handler_that_returns_the_present_document_has_left_out_all_steps_itself()
     {
         await BeginAsync();
