@@ -26,12 +26,12 @@ internal sealed class QueryRunner(
             {
                 cancel.ThrowIfCancellationRequested();
                 var step = coordination.Next(Stopwatch.GetElapsedTime(startedAt));
-                reply = await RunAsync(coordination.Strategy, step, read);
+                reply = await RunAsync(query, coordination.Strategy, step, read);
             }
         }
         finally
         {
-            // A query can end right after its survey. The code of the caller must not run on an event loop.
+            // A query can end on the loop, after its survey or a total. The code of the caller must not run on an event loop.
             if (EventLoop.Current is not null) await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         }
 
@@ -41,7 +41,8 @@ internal sealed class QueryRunner(
     }
 
     /// <summary>Returns null if the query goes on.</summary>
-    private async ValueTask<QueryReply?> RunAsync(QueryStrategy strategy, QueryStep step, Func<ReadCommand, ValueTask<ReadReply>> read)
+    private async ValueTask<QueryReply?> RunAsync(
+        Query query, QueryStrategy strategy, QueryStep step, Func<ReadCommand, ValueTask<ReadReply>> read)
     {
         switch (step)
         {
@@ -53,8 +54,7 @@ internal sealed class QueryRunner(
                 strategy.Read(await Task.WhenAll(reads.Commands.Select(command => read(command).AsTask())));
                 return null;
             case QueryStep.Search searches:
-                var found = await Task.WhenAll(searches.Orders.Select(order => search(order, searches.Timeout)));
-                strategy.Searched(Array.ConvertAll(found, findings => findings ?? Findings.NotReady));
+                strategy.Searched(await SearchAsync(searches, staysOnLoop: query.Plan is { IsTotal: true, IsScan: false }));
                 return null;
             case QueryStep.Decide decision:
                 strategy.Decided(await decide(decision.Command));
@@ -67,5 +67,19 @@ internal sealed class QueryRunner(
             default:
                 throw new UnreachableException($"No shell for the step {step.GetType().Name}.");
         }
+    }
+
+    /// <summary>A total has a search for each partition, and only adds up their results. That is less work than waking a thread.</summary>
+    private async Task<Findings[]> SearchAsync(QueryStep.Search step, bool staysOnLoop)
+    {
+        Task<Findings?>[] asked = [.. step.Orders.Select(order => search(order, step.Timeout))];
+        var found = new Findings[asked.Length];
+        for (var place = 0; place < asked.Length; place++)
+        {
+            var findings = await new OnLoop<Findings?>(new ValueTask<Findings?>(asked[place]), staysOnLoop);
+            found[place] = findings ?? Findings.NotReady;
+        }
+
+        return found;
     }
 }

@@ -19,11 +19,10 @@ namespace GossipCluster.Core.Shards;
 /// <summary>Creates the parts of a shard in their order (see <see cref="ShardPart"/>), and names those that its owner calls.</summary>
 internal sealed class ShardParts
 {
-    private readonly List<ShardPart> _all;
+    private readonly Dictionary<Type, ShardPart> _byType;
 
     public ShardParts(ShardContext shard, IAuditJournal journal, DecidingRules deciding, VoterRules voters)
     {
-        _all = shard.Parts;
         var modules = Catalog.Modules;
         var latency = new LatencyEstimate();
         var hintRoom = new HintRoom(shard);
@@ -100,6 +99,8 @@ internal sealed class ShardParts
         // All other parts see a peer's message before the replica does.
         Add(new PeerMessages(shard, Replicas, hintRoom, Room));
 
+        _byType = shard.Parts.ToDictionary(part => part.GetType());
+
         T Add<T>(T part)
             where T : ShardPart
         {
@@ -171,5 +172,6 @@ internal sealed class ShardParts
     /// <summary>A part that a module has added.</summary>
     public T Find<T>()
         where T : ShardPart =>
-        (T?)_all.Find(part => part is T) ?? throw new InvalidOperationException($"No module has added {typeof(T).Name} to the shard.");
+        (T?)_byType.GetValueOrDefault(typeof(T))
+        ?? throw new InvalidOperationException($"No module has added {typeof(T).Name} to the shard.");
 }
