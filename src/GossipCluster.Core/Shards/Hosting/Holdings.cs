@@ -27,8 +27,8 @@ internal sealed class Holdings(ShardContext shard, HostedReplicas replicas) : Sh
         var knowsPrimaries = request.Ring == empty.RingVersion;
         var held = replicas.All.Where(hosted => hosted.Protocol.IsPrimary ? !knowsPrimaries : shard.Rules.IsListed(!IsEmpty(hosted)));
         int[] partitions = [.. held.Select(hosted => hosted.Address.Partition).Distinct()];
-        var reply = new InventoryReply(request.Call, shard.Count, empty.RingVersion, empty.RefusedUpTo, partitions) { Uptime = empty.Uptime };
-        shard.Effects.Send(at.From, at.Replica, reply);
+        var reply = new InventoryReply(request.Call, shard.Count, empty.RingVersion, empty.RefusedUpTo, partitions);
+        shard.Effects.Send(at.From, at.Replica, reply with { Uptime = empty.Uptime });
     }
 
     private EmptyReplica EmptyFor(NodeName asker)
