@@ -26,6 +26,11 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void A_ring_shrinks_without_the_majority_of_its_nodes() =>
         Assert.Null(Simulation.BrokenBy(SimPlan.Of(7310145).WithBusyCounters()));
 
+    /// <summary>The disk has five increments that the others have folded with later ones. The node deletes before it syncs.</summary>
+    [Fact]
+    public void A_delete_on_an_older_disk_leaves_a_fold_whole() =>
+        Assert.Null(Simulation.BrokenBy(SimPlan.Of(16131866).WithBusyCounters()));
+
     [Fact]
     public void Busy_counters_show_a_reset_that_ignores_folds() => Seeds.AssertAny(
         known: 121, seed => Simulation.BrokenBy(SimPlan.Of(seed, Mutant.ResetIgnoresFolds).WithBusyCounters()) is InvariantException);

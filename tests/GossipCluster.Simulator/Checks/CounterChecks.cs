@@ -48,9 +48,15 @@ internal sealed class CounterChecks(Simulation world, Key key)
             $"{key} is {sum} at {clock}, but the sum of the increments is {least} and some of {string.Join(' ', optional)}");
     }
 
-    /// <summary>True if a reset on a fallback has seen only a part of a fold, because of a lost or older disk.</summary>
-    private bool IsFoldedPast(ClientOp increment, WriteAttempt reset) =>
-        reset.Op.Observed is { } context && !reset.Primaries.Contains(reset.At.Name) && _history.IsInFoldBeyond(increment, context);
+    /// <summary>True if a lost or older disk has made a reset see only a part of a fold, on a node that cannot know the fold.</summary>
+    /// <remarks>That is a fallback, or a primary that lacks a folded write because it has started on an older disk.</remarks>
+    private bool IsFoldedPast(ClientOp increment, WriteAttempt reset)
+    {
+        var beyond = _history.FoldedBeyond(increment, reset.Op.Observed ?? reset.Before);
+        if (!reset.Primaries.Contains(reset.At.Name)) return reset.Op.Observed is not null && beyond.Any(CounterHistory.HadDiskFault);
+
+        return beyond.Any(write => write.LostOn.Contains(reset.At.Name) && !write.IsIn(reset.Before, _oracle));
+    }
 
     /// <summary>The change of an attempt that ended before it was durable is unknown. If it was deferred, so is what it found.</summary>
     private DotSet MayHaveHad(WriteAttempt reset) =>

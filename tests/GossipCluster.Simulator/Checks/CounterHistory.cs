@@ -56,11 +56,12 @@ internal sealed class CounterHistory
 
     public static bool HadDiskFault(Write write) => write.LostOn.Count > 0 || write.HasReturned;
 
-    /// <summary>True if a subtotal has the increment, dots that a context lacks, and a write that a node has lost or got back.</summary>
-    public bool IsInFoldBeyond(ClientOp increment, DotSet context) => _oracle.WritesOf(_key).SelectMany(write => write.Items)
+    /// <summary>The writes in the clocks of those subtotals that have the increment, and dots that a context lacks.</summary>
+    public IEnumerable<Write> FoldedBeyond(ClientOp increment, DotSet context) => _oracle.WritesOf(_key).SelectMany(write => write.Items)
         .Where(item => IsAmount(item) && KindOf(item) == Kind.Subtotal && ContentsOf(item).Contains(increment))
         .Select(item => _oracle.Present(Subtotal.ClockOf(item.Payload)))
-        .Any(folded => !_oracle.Present(context).Dominates(folded) && _oracle.WritesOf(_key, folded).Any(HadDiskFault));
+        .Where(folded => !_oracle.Present(context).Dominates(folded))
+        .SelectMany(folded => _oracle.WritesOf(_key, folded));
 
     /// <summary>True if a clock has a write of the key without an earlier one that its coordinator or client may have known.</summary>
     public bool HasGap(DotSet clock)

@@ -22,7 +22,8 @@ namespace GossipCluster.Core.Data.Items;
 /// A lost or older disk can still produce such a context. Suppose that increments 1 and 2 are folded, and a node returns with only the
 /// first. A client reads there, and resets the counter on a fallback while no primary is reachable. That note does not hide the fold, so
 /// increment 1 stays. To exclude this, a fallback would have to refuse every reset, so a side of a network partition without a primary
-/// could not delete a counter.
+/// could not delete a counter. The same holds for a reset on the node with the older disk, until it has synced: it cannot tell that disk
+/// from its current one.
 /// </para>
 /// </remarks>
 internal static class Fold
