@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -27,7 +28,10 @@ internal sealed class QueryParameters
         ["eq", "prefix", "from", "above"], ["eq", "prefix", "to", "below"], ["order", "descending"], ["index", "group"], ["skip", "after"],
     ];
 
-    private readonly Dictionary<string, string> _texts = new(StringComparer.OrdinalIgnoreCase);
+    private static readonly FrozenSet<string> Spellings = Names.ToFrozenSet(StringComparer.OrdinalIgnoreCase);
+
+    // The keys are spelled as in Names.
+    private readonly Dictionary<string, string> _texts = new(StringComparer.Ordinal);
 
     public bool HasBounds => _texts.ContainsKey("prefix") || Array.Exists(Bounds, _texts.ContainsKey);
 
@@ -45,9 +49,9 @@ internal sealed class QueryParameters
 
     public Refusal? AddUrl(IQueryCollection url)
     {
-        foreach (var name in Names.Union(url.Keys, StringComparer.OrdinalIgnoreCase))
+        foreach (var (name, values) in url)
         {
-            foreach (var value in url[name])
+            foreach (var value in values)
             {
                 if (Add(name, value ?? string.Empty) is { } refusal) return refusal;
             }
@@ -95,15 +99,15 @@ internal sealed class QueryParameters
     /// <summary>Other routes ignore unknown parameters. Here, a misspelled bound would select keys that the client does not mean.</summary>
     private Refusal? Add(string name, string text)
     {
-        if (Array.Find(Names, known => known.Equals(name, StringComparison.OrdinalIgnoreCase)) is not { } spelled)
+        if (!Spellings.TryGetValue(name, out var spelled))
             return Refusal.BadParameter($"A query has no parameter '{name}'. It has {string.Join(", ", Names)}.");
-        if (!_texts.TryAdd(name, text)) return Refusal.BadParameter($"A query can have '{name}' only once.");
-        if (spelled is "descending" or "values" or "count" or "stats" or "etags" && Flag(name) is null)
+        if (!_texts.TryAdd(spelled, text)) return Refusal.BadParameter($"A query can have '{spelled}' only once.");
+        if (spelled is "descending" or "values" or "count" or "stats" or "etags" && Flag(spelled) is null)
             return Refusal.BadParameter($"'{spelled}' must be true or false.");
 
         foreach (var names in Alternatives)
         {
-            if (Array.FindAll(names, _texts.ContainsKey) is [var one, var other, ..])
+            if (names.Contains(spelled) && Array.FindAll(names, _texts.ContainsKey) is [var one, var other, ..])
                 return Refusal.BadParameter($"A query cannot have both '{one}' and '{other}'.");
         }
 

@@ -162,6 +162,8 @@ public sealed class QueryTests(RedisNode node) : IHttpNode, IAsyncLifetime
     [InlineData("index=/v&lt=1", "no parameter 'lt'")]
     [InlineData("index=/v&eq=1&eq=2", "'eq' only once")]
     [InlineData("index=/v&eq=1&below=2", "both 'eq' and 'below'")]
+    [InlineData("INDEX=/v&Below=2&EQ=1", "both 'eq' and 'below'")]
+    [InlineData("index=/v&eq=1&EQ=2", "'eq' only once")]
     [InlineData("index=/v&from=1&to=z", "of one kind")]
     [InlineData("index=/v&limit=0", "from 1 to 1000")]
     [InlineData("index=/v&limit=1001", "from 1 to 1000")]
