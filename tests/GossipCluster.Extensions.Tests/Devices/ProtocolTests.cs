@@ -12,6 +12,7 @@ public sealed class ProtocolTests : EndpointTest
     [InlineData("offline-protocol.md", 13)]
     [InlineData("released-1.txt", 16)]
     [InlineData("released-2.txt", 10)]
+    [InlineData("released-3.txt", 6)]
     public async Task Each_request_gets_the_reply_that_is_written(string file, int requestCount)
     {
         await MapAsync(new OfflineEndpointOptions { OnFailedChange = (_, _) => Task.CompletedTask });
@@ -20,8 +21,10 @@ public sealed class ProtocolTests : EndpointTest
 
         foreach (var (line, next) in lines.Zip(lines.Skip(1)))
         {
-            if (line.Split(' ', 4) is ["!", var method, var path, .. var body]) await AskNodeAsync(method, path, body.SingleOrDefault());
-            else if (line.StartsWith('>')) await CheckAsync(line[2..], next);
+            if (WithMarks(line).Split(' ', 4) is ["!", var method, var path, .. var body])
+                await AskNodeAsync(method, path, body.SingleOrDefault());
+            else if (line.StartsWith('>'))
+                await CheckAsync(line[2..], next);
         }
 
         Assert.Equal(requestCount, lines.Count(line => line.StartsWith('>')));
