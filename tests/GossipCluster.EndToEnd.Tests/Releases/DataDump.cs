@@ -5,11 +5,11 @@ namespace GossipCluster.EndToEnd.Tests.Releases;
 /// <summary>Keeps the databases of a data directory as SQL text.</summary>
 internal static class DataDump
 {
-    private static readonly string[] Databases = ["log", "snapshots"];
+    private static readonly string[] Databases = ["log", "snapshots", "values"];
 
     public static void Save(string folder, string prefix)
     {
-        foreach (var name in Databases)
+        foreach (var name in Databases.Where(name => File.Exists(Path.Combine(folder, $"{name}.db"))))
         {
             using var database = Open(folder, name);
             List<string> lines = ["PRAGMA auto_vacuum = INCREMENTAL", "PRAGMA journal_mode = WAL", "BEGIN", .. Run(database, "SELECT sql FROM sqlite_master WHERE name NOT LIKE 'sqlite%'")];
@@ -26,7 +26,7 @@ internal static class DataDump
     public static void Restore(string prefix, string folder)
     {
         Directory.CreateDirectory(folder);
-        foreach (var name in Databases)
+        foreach (var name in Databases.Where(name => File.Exists($"{prefix}.{name}.sql")))
         {
             using var database = Open(folder, name);
             using var command = new SqliteCommand(File.ReadAllText($"{prefix}.{name}.sql"), database);

@@ -77,6 +77,7 @@ internal sealed record DeviceSample(string FileName, string Shop)
     private async Task AssertRecordedStateAsync(OfflineBucket shop, Headquarters headquarters)
     {
         Assert.Equal(AllSales, Tally.Describe(shop.Entries<Tally>()));
+        Assert.Equal(3, await shop.Query<Tally>().Where(tally => tally.Cents >= 10).CountAsync(Cancel));
         Assert.Equal(["b", "c"], shop.WaitingChanges().Select(change => change.Keys[0]));
         Assert.Equal([("taken", false)], shop.FailedChanges().Select(change => (change.Keys[0], change.IsUncertain)));
         Assert.Equal("a=1/1 b=1/10 taken=0/0 totals=2/11", Tally.Describe(await headquarters.ReadAsync(Shop, Cancel)));

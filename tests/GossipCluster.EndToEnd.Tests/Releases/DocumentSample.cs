@@ -78,13 +78,13 @@ internal static class DocumentSample
     }
 
     /// <summary>The last query continues from a cursor of this version.</summary>
-    public static async Task SaveDocumentsAsync(this Recording recording, ClusterNode node, string[] names)
+    public static async Task SaveDocumentsAsync(this Recording recording, ClusterNode node, string[] names, params IEnumerable<string> more)
     {
         var firstPage = await node.GetAsync(PathOfQuery("index=/placed&limit=1"));
         var secondPage = $"index=/placed&after={JsonNode.Parse(firstPage.Body)!["next"]}";
         var documents = Types.Keys.SelectMany(_ => names, (type, name) => $"{BucketOf(type)}/documents/{name}?r=1");
         List<string> lines = [];
-        foreach (var path in documents.Concat(Queries.Append(secondPage).Select(PathOfQuery)))
+        foreach (var path in documents.Concat(more).Concat(Queries.Append(secondPage).Select(PathOfQuery)))
             lines.Add($"{path} {await AskAsync(node, path)}");
 
         recording.Save(FileName, lines);

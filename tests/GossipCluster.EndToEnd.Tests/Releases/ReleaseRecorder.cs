@@ -18,6 +18,7 @@ public sealed class ReleaseRecorder : ClusterTest
     private const string Public = "127.0.0.77";
     private const string Bound = "127.0.0.78";
     private const string TailBytesMax = "GOSSIPCLUSTER__STORAGE__TAIL_BYTES_MAX";
+    private const string HeapBytesMax = "DOTNET_GCHeapHardLimit";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
     private readonly ConcurrentQueue<byte[]> _frames = new();
@@ -33,9 +34,11 @@ public sealed class ReleaseRecorder : ClusterTest
         recording.Save(BackupDump.KeyFile, [ClusterSecret.Create()]);
         var environment = recording.EnvironmentOf(isOpen: true);
         environment[TailBytesMax] = "16KiB";
+        environment[HeapBytesMax] = DiskSample.HeapBytes;
         var ofN3 = PostgresDatabase.EnvironmentOf(database.Connection).ToDictionary();
         var cluster = Start(3, new ClusterPlan
         {
+            Processes = ClusterPlan.EveryNode,
             Loopback = Public,
             Redis = true,
             Extra = [.. Recording.Arguments, "--remote-bind", Bound],
@@ -46,6 +49,11 @@ public sealed class ReleaseRecorder : ClusterTest
         var taps = await Task.WhenAll(cluster.Select(node => TapAsync(IPEndPoint.Parse(node.Remote), secret)));
         await cluster.WaitRingCompleteAsync(Patience, Cancel);
         var (data, backups) = (new SampleData(cluster, hasRedis: true, hasDecisions: true), cluster[0].DataFolder + "-backups");
+        await DiskSample.CreateAsync(cluster);
+        await Healing.WaitConvergedAsync(cluster, Patience, Cancel);
+
+        // Frames with ballast would make the recording large.
+        _frames.Clear();
         await ConfigureAsync(cluster[0], data);
 
         // The early writes end in snapshots and in a full backup.
@@ -53,18 +61,21 @@ public sealed class ReleaseRecorder : ClusterTest
         await DeviceSample.Plain.SaveAsync(recording, cluster);
         await DeviceSample.EncryptedSelection.SaveAsync(recording, cluster);
         await recording.SaveTokensAsync(cluster[0]);
+        await CauseSearchesAsync(cluster);
         await CauseMessagesAsync(cluster);
         await BackUpAsync(cluster, backups);
 
         // The late writes stay in the log, and are in a backup that builds on the first.
         environment.Remove(TailBytesMax);
+        environment.Remove(HeapBytesMax);
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
         await StartAgainAsync(cluster);
         await WriteAsync(cluster, data, "late");
+        await DiskSample.EditAsync(cluster);
         await data.DeleteAsync();
         await BackUpAsync(cluster, backups);
         await BackUpAsync(cluster, [$"{backups}-encrypted", .. recording.EncryptionArguments()]);
-        await recording.SaveDocumentsAsync(cluster[0], ["early", "late"]);
+        await recording.SaveDocumentsAsync(cluster[0], ["early", "late"], DiskSample.Reads);
         await recording.SaveAnswersAsync(data, cluster[0]);
         await recording.SaveAtomicAnswersAsync(cluster[0], ["early", "late"]);
         await Task.WhenAll(cluster.Select(node => node.KillAsync()));
@@ -109,6 +120,17 @@ public sealed class ReleaseRecorder : ClusterTest
         await DocumentSample.WriteAsync(cluster, name);
         await DocumentSample.EditElementsAsync(cluster, name);
         await SearchSample.JoinAsync(cluster[1], name);
+    }
+
+    /// <summary>With one copy of each key, a node must ask the others to search, to scan and to group.</summary>
+    private static async Task CauseSearchesAsync(ProcessCluster cluster)
+    {
+        const string Bucket = "/types/spread/buckets/b";
+        await cluster[0].ChangeAsync(HttpMethod.Put, "/types/spread", """{"props":{"datatype":"document","n_val":1,"indexes":["/a"]}}""");
+        foreach (var key in "abcdef") await cluster[0].ChangeAsync(HttpMethod.Put, $"{Bucket}/documents/{key}", """{"a":1,"b":2}""");
+        foreach (var query in (string[])["""{"where":{"/a":1}}""", """{"where":{"/b":2}}""", """{"group":"/b"}"""])
+            await cluster[0].ChangeAsync(HttpMethod.Post, $"{Bucket}/query", query);
+        foreach (var node in cluster) await node.GetAsync(SearchSample.Reads.First());
     }
 
     /// <summary>Makes the nodes send rare kinds of message: for a watcher, forwarded writes, a listing, a sync and an audit.</summary>

@@ -10,7 +10,7 @@ using GossipCluster.Node.Settings;
 
 namespace GossipCluster.EndToEnd.Tests.Releases;
 
-/// <summary>This version reads the data of each release, and the messages of the last two.</summary>
+/// <summary>This version reads the data of each release, and the messages of those from 0.5 on.</summary>
 public sealed class ReleaseSpec : ClusterTest
 {
     /// <summary>The first format. Its data is promised to open, but not its contexts.</summary>
@@ -27,15 +27,16 @@ public sealed class ReleaseSpec : ClusterTest
 
     private PostgresDatabase? _database;
 
-    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, "0.4", "0.5", Previous];
+    public static TheoryData<string> Releases => ["0.1", "3072a2a", WithRegions, "0.4", "0.5", Previous, "0.7"];
 
     public static TheoryData<string> ReleasesBeforePrevious => [First, "0.1", "3072a2a", WithRegions, "0.4", "0.5"];
 
-    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, "0.4", "0.5", Previous];
+    public static TheoryData<string> ReleasesWithBackupsAndTables => ["3072a2a", WithRegions, "0.4", "0.5", Previous, "0.7"];
 
     [Theory]
     [InlineData("0.5")]
     [InlineData(Previous)]
+    [InlineData("0.7")]
     public void Its_messages_can_be_read(string release) => Assert.All(
         File.ReadLines(Recording.Of(release).PathOf("frames.txt")).Select(line => line.Split(' ')),
         row => Assert.Equal(row[0].Split(','), RecordedFrame.KindsIn(Convert.FromHexString(row[1]))));
@@ -60,6 +61,12 @@ public sealed class ReleaseSpec : ClusterTest
             && row.Contains(Convert.ToHexString(key), StringComparison.OrdinalIgnoreCase);
     }
 
+    /// <summary>Whether a value moves to the disk depends on the heap, so a recording could lack such values.</summary>
+    [Fact]
+    public void The_recording_of_the_first_release_with_values_on_disk_has_some() => Assert.Contains(
+        Recording.Of("0.7").Lines("n1.values.sql"),
+        row => row.Contains(Convert.ToHexString("Lorem ipsum"u8), StringComparison.OrdinalIgnoreCase));
+
     /// <summary>The node runs alone, so that no other node can supply what it fails to read.</summary>
     [Theory]
     [MemberData(nameof(Releases))]
@@ -79,6 +86,7 @@ public sealed class ReleaseSpec : ClusterTest
     [InlineData("0.4")]
     [InlineData("0.5")]
     [InlineData("0.6")]
+    [InlineData("0.7")]
     public async Task Its_atomic_buckets_open_whole(string release)
     {
         var recording = Recording.Of(release);
@@ -102,6 +110,7 @@ public sealed class ReleaseSpec : ClusterTest
     [Theory]
     [InlineData("0.5")]
     [InlineData("0.6")]
+    [InlineData("0.7")]
     public async Task The_file_of_its_device_opens_whole_and_each_change_counts_once(string release)
     {
         TakesLong(inEveryFifth: true);
@@ -209,6 +218,7 @@ public sealed class ReleaseSpec : ClusterTest
     [Theory]
     [InlineData("0.5")]
     [InlineData("0.6")]
+    [InlineData("0.7")]
     public async Task Its_encrypted_backup_is_restored_whole(string release)
     {
         TakesLong();
