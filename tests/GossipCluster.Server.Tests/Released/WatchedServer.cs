@@ -8,6 +8,7 @@ using GossipCluster.MultiNode.TestKit;
 using GossipCluster.Node.Embedding;
 using GossipCluster.Node.Http;
 using GossipCluster.Node.Http.Admin;
+using GossipCluster.Node.Http.Queries;
 using GossipCluster.Node.Security;
 using GossipCluster.Node.Settings;
 using GossipCluster.Node.Testing;
@@ -118,7 +119,11 @@ public sealed class WatchedServer : IHttpNode, IAsyncLifetime
         request.Headers = Proxy.Watching(request.Headers, name => reads.Add($"header {name}"));
         http.Response.OnStarting(() =>
         {
-            http.Response.Headers[RouteHeader] = http.GetEndpoint() is RouteEndpoint endpoint ? RouteOf(endpoint) : null;
+            var route = http.GetEndpoint() is RouteEndpoint endpoint ? RouteOf(endpoint) : null;
+
+            // This route looks no name up. It takes all that the URL has, and refuses a name outside this list.
+            if (route == QueryEndpoints.Route) reads.AddRange(QueryParameters.Names.Select(name => $"query {name}"));
+            http.Response.Headers[RouteHeader] = route;
             http.Response.Headers[ReadsHeader] = string.Join(',', reads);
             return Task.CompletedTask;
         });
