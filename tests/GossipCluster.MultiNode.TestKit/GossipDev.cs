@@ -9,6 +9,8 @@ namespace GossipCluster.MultiNode.TestKit;
 /// <summary>Runs <c>gossip dev</c> with three real nodes. Disposing it throws if a node has ended by itself or restarted a part.</summary>
 public sealed class GossipDev : IAsyncDisposable
 {
+    private const int LogLinesShown = 20;
+
     private readonly ClusterTurn _turn = ClusterTurn.ForProcesses(3);
     private readonly PortRange _ports = PortRange.Take();
     private readonly PortRange _redisPorts = PortRange.Take();
@@ -54,6 +56,8 @@ public sealed class GossipDev : IAsyncDisposable
     /// <summary>The folder that has a folder for each node.</summary>
     public string DataFolder => _data.FullName;
 
+    private IEnumerable<FileInfo> Logs => _data.EnumerateFiles("n*.log", SearchOption.AllDirectories);
+
     /// <summary>Waits until the cluster is ready. Returns the address of the dashboard.</summary>
     public async Task<Uri> ReadyAsync(CancellationToken cancel)
     {
@@ -65,6 +69,8 @@ public sealed class GossipDev : IAsyncDisposable
             events.Add(report.GetProperty("text").GetString());
         }
 
+        // The logs are deleted with the cluster.
+        foreach (var log in Logs) events.AddRange([$"--- {log.Name}", .. LogFile.Read(log.FullName).Split('\n').TakeLast(LogLinesShown)]);
         throw new InvalidOperationException($"gossip dev ended before its cluster was ready:\n{string.Join('\n', events)}");
     }
 
@@ -74,7 +80,7 @@ public sealed class GossipDev : IAsyncDisposable
         Platform.End(_process);
         var events = await _process.StandardOutput.ReadToEndAsync();
         await _process.WaitForExitAsync();
-        var logs = _data.EnumerateFiles("n*.log", SearchOption.AllDirectories).Select(log => LogFile.Read(log.FullName)).ToArray();
+        var logs = Logs.Select(log => LogFile.Read(log.FullName)).ToArray();
         _usage.Report(logs.Length, hostedStarts: 0, TimeSpan.Zero);
         _process.Dispose();
         _data.Delete(recursive: true);
