@@ -16,7 +16,10 @@ public sealed class ConsumerGroupTests(RedisNode node)
         using var first = await node.EmptyAtomicAsync();
         using var second = await node.EmptyAtomicAsync();
         using var other = await node.EmptyAtomicAsync();
-        await producer.RunAsync("XGROUP CREATE s g $ MKSTREAM; XGROUP CREATE s h $");
+        Assert.Equal("+OK; +OK", await producer.RunAsync("XGROUP CREATE s g $ MKSTREAM; XGROUP CREATE s h $"));
+
+        // The counts fix the order of the consumers, so they must not include a client of an earlier test.
+        await WaitForBlockedAsync(0);
         await leaver.SendAsync("XREADGROUP GROUP g leaver BLOCK 0 STREAMS s >\r\n");
         await WaitForBlockedAsync(1);
         var ofFirst = first.RunAsync("XREADGROUP GROUP g first BLOCK 0 STREAMS s >");
@@ -27,10 +30,11 @@ public sealed class ConsumerGroupTests(RedisNode node)
         leaver.Dispose();
         await WaitForBlockedAsync(3);
 
-        await producer.RunAsync("XADD s 1 a b");
+        Assert.Equal("1-0", await producer.RunAsync("XADD s 1 a b"));
+        Assert.Same(ofFirst, await Task.WhenAny(ofFirst, ofSecond));
         Assert.Equal(["*[*[s *[*[1-0 *[a b]]]]]", "*[*[s *[*[1-0 *[a b]]]]]"], await Task.WhenAll(ofFirst, ofOther));
 
-        await producer.RunAsync("XADD s 2 a b");
+        Assert.Equal("2-0", await producer.RunAsync("XADD s 2 a b"));
         Assert.Equal("*[*[s *[*[2-0 *[a b]]]]]", await ofSecond);
         Assert.Equal("*[:2 1-0 2-0 *[*[first 1] *[second 1]]]", await producer.RunAsync("XPENDING s g"));
         Assert.Equal("*-1", await first.RunAsync("XREADGROUP GROUP g first BLOCK 1 STREAMS s >"));
