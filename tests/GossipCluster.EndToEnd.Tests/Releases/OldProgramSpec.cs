@@ -234,7 +234,7 @@ public sealed class OldProgramSpec : ClusterTest
 
     private static Version VersionOf(string program) => AssemblyName.GetAssemblyName(program).Version!;
 
-    private static bool IsTooOld(string program) => VersionOf(program) < new Version(0, 5);
+    private static bool IsTooOld(string program) => VersionOf(program) < new Version(0, 6);
 
     private static Task WaitForMembersAsync(ClusterNode node, int reachable = 3) => Eventually.EqualAsync(
         reachable, async cancel => (await node.Client.MembersAsync(cancel)).Count(member => member.Reachable), Patience, Cancel);
