@@ -32,7 +32,10 @@ public sealed class MembershipTests : ClusterTest
         await cluster[1].RestartAsync();
         await cluster[1].WaitReadyAsync(Patience, Cancel);
         await AssertServesAsync(cluster[0], cluster[1], 8);
-        Assert.DoesNotContain("n2@", (await cluster.Links.MembershipAsync(cluster[0], Cancel)).Up, StringComparison.Ordinal);
+
+        // The node can serve before its request to join arrives. Akka.Cluster then downs the former member, and refuses the new one.
+        await Eventually.TrueAsync(token => NotDownedAsync(cluster.Links, cluster[0], cluster[1], token), Patience, Cancel);
+        Assert.Empty((await cluster.Links.MembershipAsync(cluster[1], Cancel)).Members);
 
         await cluster[1].KillAsync();
         await cluster[1].RestartAsync(otherPorts: true);
@@ -60,6 +63,14 @@ public sealed class MembershipTests : ClusterTest
 
         await AssertServesAsync(cluster[1], cluster[2], 7);
         await Eventually.TrueAsync(token => cluster.Links.NotOneClusterAsync([cluster[1], cluster[2]], token), Patience, Cancel);
+    }
+
+    /// <summary>Returns null if the observer knows one member of the node, and that member is down. Otherwise says what it sees.</summary>
+    private static async Task<string?> NotDownedAsync(ClusterLinks links, ClusterNode observer, ClusterNode node, CancellationToken cancel)
+    {
+        var membership = await links.MembershipAsync(observer, cancel);
+        var statuses = membership.Members.Where(member => member.Name == node.Name).Select(member => member.Status).ToList();
+        return statuses is ["Down"] ? null : $"{observer.Name} sees {node.Name} as [{string.Join(", ", statuses)}], not as down";
     }
 
     /// <summary>Asserts that two of three nodes serve with a quorum of two, and that each has the writes of the other.</summary>
