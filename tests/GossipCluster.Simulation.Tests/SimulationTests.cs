@@ -31,6 +31,10 @@ public sealed class SimulationTests(ITestOutputHelper output)
     public void A_delete_on_an_older_disk_leaves_a_fold_whole() =>
         Assert.Null(Simulation.BrokenBy(SimPlan.Of(16131866).WithBusyCounters()));
 
+    /// <summary>A primary loses its disk, gets an older one before it starts, and answers a read alone.</summary>
+    [Fact]
+    public void An_older_disk_follows_an_empty_one() => Assert.Null(Simulation.BrokenBy(SimPlan.Of(9171358)));
+
     [Fact]
     public void Busy_counters_show_a_reset_that_ignores_folds() => Seeds.AssertAny(
         known: 121, seed => Simulation.BrokenBy(SimPlan.Of(seed, Mutant.ResetIgnoresFolds).WithBusyCounters()) is InvariantException);

@@ -21,11 +21,12 @@ internal sealed class LostData(Simulation world)
         {
             var gone = oracle.Present(before[partition]).Except(oracle.Present(node.ClockOf(partition)));
             _lost[(node.Name, partition)] = On(node, partition).Union(gone);
-            foreach (var write in oracle.Writes.Where(write => gone.Overlaps(oracle.Present(write))))
-            {
-                write.LostOn.Add(node.Name);
+            foreach (var write in oracle.Writes.Where(write => gone.Overlaps(oracle.Present(write)))) write.LostOn.Add(node.Name);
+
+            // An older disk can follow an empty one. It then also hides from the node what was lost with the disk before that.
+            var lacking = oracle.Present(On(node, partition)).Except(oracle.Present(node.ClockOf(partition)));
+            foreach (var write in oracle.Writes.Where(write => lacking.Overlaps(oracle.Present(write))))
                 write.WasRolledBack |= disk.Id is not null;
-            }
 
             var back = oracle.Present(node.ClockOf(partition)).Except(oracle.Present(before[partition]));
             foreach (var write in oracle.Writes.Where(write => back.Overlaps(oracle.Present(write)))) write.HasReturned = true;
