@@ -17,6 +17,7 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
 
         await _atomic.AddIndexAsync(DocumentIndex.On<Room>(room => room.Floor, room => room.Door).Unique());
         await Check.PartAsync("edits", EditsAsync);
+        await Check.PartAsync("forms", FormsAsync);
         await Check.PartAsync("queries", QueriesAsync);
         await Check.PartAsync("transactions", TransactionsAsync);
         await Check.PartAsync("watching", WatchingAsync);
@@ -48,7 +49,7 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
         await _plain.IncrementAsync<Part>(bucket, "part/valve", part => part.Stock, -2);
         Check.Equal(new Part(7), (await _plain.ReadAsync<Part>(bucket, "part/valve")).Value);
 
-        // A newer client adds the computed member, a limit and a receipt, of which an older node takes only the first.
+        // The client adds the computed member, a limit and a receipt.
         await _atomic.PutAsync(bucket, "room/1", new Room(1, 7));
         var once = new WriteOptions { IdempotencyKey = Guid.CreateVersion7() };
         await _atomic.IncrementAsync<Room>(bucket, "room/1", room => room.Floor, options: once);
@@ -56,6 +57,19 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
 
         Check.True(await _plain.DeleteAsync(bucket, "part/valve"));
         await Check.RefusedAsync("not-found", () => _plain.IncrementAsync<Part>(bucket, "part/valve", part => part.Stock));
+    }
+
+    private async Task FormsAsync()
+    {
+        const string bucket = "forms";
+        var loaded = Job.Of("ann");
+        await _plain.PutAsync(bucket, "job/1", loaded);
+        await _plain.SaveAsync(bucket, "job/1", loaded, loaded with { Assignee = "bob" });
+        await _plain.SaveAsync(bucket, "job/1", loaded, loaded with { Notes = "Urgent." });
+
+        var rival = loaded with { Assignee = "eve" };
+        var conflict = await Check.ThrowsAsync<SaveConflictException<Job>>(() => _plain.SaveAsync(bucket, "job/1", loaded, rival));
+        Check.Equal(Job.Of("bob") with { Notes = "Urgent." }, conflict.Present);
     }
 
     private async Task QueriesAsync()
@@ -104,6 +118,13 @@ internal sealed class DocumentTour(GossipClusterClient store, string name)
         Check.True(duplicate.IsDuplicate);
         Check.Equal(new Bill("B", 2), (await _atomic.ReadAsync<Bill>(bucket, "bill/2")).Value);
         Check.Equal(new Part(9), (await _atomic.ReadAsync<Part>(bucket, "part/valve")).Value);
+
+        await _atomic.RunTransactionAsync(bucket, async transaction =>
+        {
+            var next = await transaction.NextNumberAsync("bills");
+            transaction.Create("bill/3", new Bill("C", next));
+        });
+        Check.Equal(new Bill("C", 3), (await _atomic.ReadAsync<Bill>(bucket, "bill/3")).Value);
     }
 
     private async Task WatchingAsync()

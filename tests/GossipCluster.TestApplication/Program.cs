@@ -11,15 +11,18 @@ switch (role, rest)
     case ("client", [var name]):
         await new DataTypeTour(store, name).RunAsync();
         await new DocumentTour(store, name).RunAsync();
+        await new ScanTour(store, name).RunAsync();
         return 0;
     case ("endpoint", []):
         await SyncEndpoint.RunAsync(node);
         return 0;
     case ("work", [var endpoint, var folder]):
         await new Technicians(store, new Uri(endpoint), folder).WorkAsync();
+        await new Timekeeper(store, new Uri(endpoint), folder).WorkAsync();
         return 0;
     case ("resume", [var endpoint, var folder]):
         await new Technicians(store, new Uri(endpoint), folder).ResumeAsync();
+        await new Timekeeper(store, new Uri(endpoint), folder).ResumeAsync();
         return 0;
     default:
         return await UsageAsync();

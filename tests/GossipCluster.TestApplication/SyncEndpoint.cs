@@ -31,7 +31,9 @@ internal static class SyncEndpoint
         var options = new OfflineEndpointOptions
         {
             UserName = http => http.Request.Headers[UserHeader],
-            OnFailedChange = (failed, cancel) => NoteAsync(store, failed, cancel),
+            OnFailedChange = (failed, cancel) => failed is { Request.Bucket: Timekeeper.Bucket, Work: { } work }
+                ? Timekeeper.ResolveAsync(work, cancel)
+                : NoteAsync(store, failed, cancel),
         };
         app.MapGossipOffline("/sync", BucketType, AccessOf, options);
         app.Urls.Add("http://127.0.0.1:0");
@@ -44,6 +46,7 @@ internal static class SyncEndpoint
 
     private static OfflineAccess AccessOf(OfflineRequest request)
     {
+        if (request.Bucket == Timekeeper.Bucket) return OfflineAccess.Write;
         if (request.Bucket != Bucket) return OfflineAccess.Read;
 
         var user = request.UserName;

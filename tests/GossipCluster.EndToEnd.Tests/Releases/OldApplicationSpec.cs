@@ -57,9 +57,10 @@ public sealed class OldApplicationSpec : ClusterTest
         try
         {
             using var working = new TestApplication(programs[devices], "work", node, url, files);
-            await working.AssertPassesAsync("selections", "merges", "conflicts", "refusals", "background", "offline");
+            await working.AssertPassesAsync(
+                "selections", "merges", "conflicts", "refusals", "background", "offline", "resolutions", "migration");
             using var resuming = new TestApplication(programs[Build.New], "resume", node, url, files);
-            await resuming.AssertPassesAsync("files", "uploads");
+            await resuming.AssertPassesAsync("files", "uploads", "conversion");
         }
         finally
         {

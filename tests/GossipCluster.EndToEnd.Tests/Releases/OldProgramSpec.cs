@@ -19,6 +19,9 @@ public sealed class OldProgramSpec : ClusterTest
     /// <summary>The first release with edits of elements, searches, consumer groups and bitmaps.</summary>
     private static readonly Version WithElements = new(0, 6);
 
+    /// <summary>The first release with scans and values on disk.</summary>
+    private static readonly Version WithScans = new(0, 7);
+
     [Fact]
     public async Task A_cluster_of_the_old_program_is_upgraded_node_by_node_under_load()
     {
@@ -57,7 +60,7 @@ public sealed class OldProgramSpec : ClusterTest
     {
         TakesLong();
         var program = OldProgram();
-        Assert.SkipWhen(VersionOf(program) < WithElements, "The old version lacks features that the client uses.");
+        Assert.SkipWhen(VersionOf(program) < WithScans, "The old version lacks features that the client uses.");
         var cluster = Start(2, new ClusterPlan { Later = ["n1"], Extra = Recording.Arguments });
         cluster[0].Install(program);
         await cluster[0].RestartAsync();

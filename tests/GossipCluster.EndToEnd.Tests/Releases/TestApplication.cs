@@ -43,7 +43,8 @@ internal sealed class TestApplication : IDisposable
     {
         using var client = new TestApplication(program, "client", node, name);
         await client.AssertPassesAsync(
-            "cluster", "numbers", "collections", "values", "keys", "decisions", "errors", "edits", "queries", "transactions", "watching");
+            "cluster", "numbers", "collections", "values", "keys", "decisions", "errors",
+            "edits", "forms", "queries", "transactions", "watching", "scans", "deletes");
     }
 
     /// <summary>Asserts that the process prints these parts, and then ends without an error.</summary>
