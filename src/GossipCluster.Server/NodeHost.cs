@@ -139,7 +139,7 @@ internal static partial class NodeHost
 
     /// <summary>The store that HTTP uses. Tests can replace it by one that breaks a guarantee on purpose.</summary>
     private static Actors.Store.IStore StoreFor(Actors.Store.NodeStore store, Actors.Testing.Mutant mutant) =>
-        mutant == Actors.Testing.Mutant.None ? store : new Actors.Testing.MutantStore(store, mutant, TimeProvider.System);
+        mutant == Actors.Testing.Mutant.None ? store : new Actors.Testing.MutantStore(store, mutant);
 
     /// <summary>Clients date their idempotency keys by this header, which Kestrel takes from the machine's clock.</summary>
     private static Task SetDate(HttpContext http, Actors.Links.ClusterClock clock, RequestDelegate next)

@@ -7,22 +7,15 @@ using GossipCluster.Documents.Shards;
 namespace GossipCluster.Actors.Testing;
 
 /// <summary>A store that breaks one promise on purpose and keeps all others. It shows that the checks of histories notice such errors.</summary>
+/// <remarks>It writes nothing after it has answered, because the checks compare the replicas once all clients have their answers.</remarks>
 /// <param name="inner">A correct store.</param>
 /// <param name="mutant">The promise to break.</param>
-/// <param name="clock">For delays.</param>
-public sealed class MutantStore(IStore inner, Mutant mutant, TimeProvider clock) : IStore
+public sealed class MutantStore(IStore inner, Mutant mutant) : IStore
 {
     /// <summary>One in this many writes is dropped, starting with the first.</summary>
     public const int DropOneOf = 3;
 
-    /// <summary>How long after its removal an element comes back.</summary>
-    public static readonly TimeSpan ResurrectAfter = TimeSpan.FromSeconds(2);
-
-    /// <summary>How many removals may wait to be undone. Further ones are not undone.</summary>
-    public const int ResurrectionsMax = 1000;
-
     private int _writes;
-    private int _resurrections;
 
     /// <inheritdoc/>
     public ISchema Schema => inner.Schema;
@@ -36,7 +29,7 @@ public sealed class MutantStore(IStore inner, Mutant mutant, TimeProvider clock)
         ArgumentNullException.ThrowIfNull(command);
         if (mutant == Mutant.DropAcknowledged && (Interlocked.Increment(ref _writes) - 1) % DropOneOf == 0) return await PretendAsync(command);
         var reply = await inner.WriteAsync(command);
-        if (mutant == Mutant.Resurrect && reply is WriteReply.Written && command.Operation is Operation.UpdateSet { Remove.Count: > 0 } update) _ = ResurrectAsync(command, update);
+        if (mutant == Mutant.Resurrect && reply is WriteReply.Written) await ResurrectAsync(command);
         return reply;
     }
 
@@ -70,16 +63,12 @@ public sealed class MutantStore(IStore inner, Mutant mutant, TimeProvider clock)
         };
     }
 
-    private async Task ResurrectAsync(WriteCommand command, Operation.UpdateSet update)
+    /// <summary>Adds the elements again that a write has removed from a set.</summary>
+    private async Task ResurrectAsync(WriteCommand command)
     {
-        if (Interlocked.Increment(ref _resurrections) <= ResurrectionsMax)
-        {
-            // Copied, because the request that owns the bytes ends first.
-            var again = new Operation.UpdateSet([.. update.Remove.Select(element => (ReadOnlyMemory<byte>)element.ToArray())], []);
-            await Task.Delay(ResurrectAfter, clock);
-            await inner.WriteAsync(command with { Operation = again, Observed = null, ReturnValue = false });
-        }
+        if (command.Operation is not Operation.UpdateSet { Remove.Count: > 0 } update) return;
 
-        Interlocked.Decrement(ref _resurrections);
+        var add = new Operation.UpdateSet(Add: update.Remove, Remove: []);
+        await inner.WriteAsync(command with { Operation = add, Id = null, Observed = null, ReturnValue = false });
     }
 }

@@ -51,6 +51,6 @@ public enum Mutant
     /// <summary>Some writes are acknowledged but not carried out.</summary>
     DropAcknowledged,
 
-    /// <summary>Removed elements come back after a while.</summary>
+    /// <summary>Removed elements come back.</summary>
     Resurrect,
 }

@@ -18,7 +18,7 @@ public sealed class MutantTests : ClusterTest
 
         Assert.Contains(verdict.Violations, violation => violation is { Check: SetChecker.Name, Kind: "lost" });
         Assert.Contains(verdict.Violations, violation => violation is { Check: CounterChecker.Name, Kind: "below" });
-        Assert.DoesNotContain(verdict.Violations, violation => violation.Check == ConvergenceChecker.Name);
+        AssertKept(verdict, ConvergenceChecker.Name);
     }
 
     [Fact]
@@ -28,7 +28,17 @@ public sealed class MutantTests : ClusterTest
         var verdict = await RunAsync("resurrect");
 
         Assert.Contains(verdict.Violations, violation => violation is { Check: ObservedRemoveChecker.Name, Kind: "came back" });
-        Assert.DoesNotContain(verdict.Violations, violation => violation.Check is SetChecker.Name or CounterChecker.Name or ConvergenceChecker.Name);
+        AssertKept(verdict, SetChecker.Name, CounterChecker.Name, ConvergenceChecker.Name);
+    }
+
+    /// <summary>The message of a failure has only the violations of these checks, because the mutant causes hundreds of others.</summary>
+    private static void AssertKept(Verdict verdict, params string[] checks)
+    {
+        var broken = verdict.Violations
+            .Where(violation => checks.Contains(violation.Check, StringComparer.Ordinal))
+            .Select(violation => $"{violation.Check}, {violation.Kind}: {violation.Sentence}")
+            .ToArray();
+        Assert.True(broken.Length == 0, string.Join(Environment.NewLine, broken));
     }
 
     private async Task<Verdict> RunAsync(string mutant)
