@@ -49,6 +49,20 @@ public sealed partial class ArchitectureTests
         Assert.Empty(switches.Where(found => found.IsSilent).Select(found => found.File));
     }
 
+    [Fact(DisplayName = "No code uses Validator, whose cached attributes can throw if two nodes of a process start at the same time")]
+    public void No_code_shares_the_attributes_of_settings()
+    {
+        var users =
+            from file in Directory.EnumerateFiles(Path.Combine(ReferencePages.Repository, "src"), "*.cs", SearchOption.AllDirectories)
+            where CallOfValidator.IsMatch(File.ReadAllText(file))
+            select Path.GetFileName(file);
+
+        Assert.Empty(users);
+    }
+
+    [GeneratedRegex(@"\bValidator\.(Try)?Validate|\.ValidateDataAnnotations\(", RegexOptions.ExplicitCapture, 10_000)]
+    private static partial Regex CallOfValidator { get; }
+
     [GeneratedRegex(@"\bswitch( \(.*\))?\r?\n(?<indent> *)\{(?s:.*?)\n\k<indent>\}", RegexOptions.ExplicitCapture, 10_000)]
     private static partial Regex Switch { get; }
 

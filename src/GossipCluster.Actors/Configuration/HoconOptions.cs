@@ -52,14 +52,29 @@ public static class HoconOptions
             else errors.Add($"{section}.{key} is '{text}', it must be {KindOf(kind, key)}.");
         }
 
+        foreach (var error in RangeErrorsOf(options)) errors.Add(error);
+        return options;
+    }
+
+    /// <summary>A sentence for each setting of a record that is out of its range.</summary>
+    /// <remarks>
+    /// Each call gets its own attributes. <see cref="Validator"/> shares them in the process, and their first use is not thread-safe.
+    /// </remarks>
+    public static IReadOnlyList<string> RangeErrorsOf(object options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        var type = options.GetType();
+        List<string> errors = [];
         foreach (var property in PropertiesOf(type))
         {
             var value = property.GetValue(options);
-            if (property.GetCustomAttribute<RangeAttribute>() is { } range && !range.IsValid(value))
-                errors.Add($"{section}.{KeyOf(property)} is {TextOf(value)}, it must be {TextOf(range.Minimum)} to {TextOf(range.Maximum)}.");
+            if (property.GetCustomAttribute<RangeAttribute>() is not { } range || range.IsValid(value)) continue;
+
+            var name = $"{SectionOf(type)}.{KeyOf(property)}";
+            errors.Add($"{name} is {TextOf(value)}, it must be {TextOf(range.Minimum)} to {TextOf(range.Maximum)}.");
         }
 
-        return options;
+        return errors;
     }
 
     /// <summary>The path of a record's settings in HOCON.</summary>

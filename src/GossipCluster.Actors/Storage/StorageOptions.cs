@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
+using GossipCluster.Actors.Configuration;
 
 namespace GossipCluster.Actors.Storage;
 
@@ -142,9 +143,7 @@ public sealed record StorageOptions
         if (Provider == StorageProvider.PostgreSql && string.IsNullOrWhiteSpace(ConnectionString)) problems.Add($"{nameof(ConnectionString)}: PostgreSQL needs one.");
         if (Owner.Length > 64) problems.Add($"{nameof(Owner)}: up to 64 characters, not {Owner.Length}.");
         if (BackoffMin > BackoffMax) problems.Add($"{nameof(BackoffMin)} must not be longer than {nameof(BackoffMax)}.");
-        List<ValidationResult> results = [];
-        Validator.TryValidateObject(this, new ValidationContext(this), results, validateAllProperties: true);
-        return [.. problems, .. results.Select(result => result.ErrorMessage!)];
+        return [.. problems, .. HoconOptions.RangeErrorsOf(this)];
     }
 
     /// <summary>Returns these settings if they are valid.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
+using GossipCluster.Actors.Configuration;
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Items;
 
@@ -124,9 +125,7 @@ internal sealed record HttpOptions
     /// <summary>Validates the settings. Returns one message for each error.</summary>
     public IReadOnlyList<string> Validate()
     {
-        List<ValidationResult> results = [];
-        Validator.TryValidateObject(this, new ValidationContext(this), results, validateAllProperties: true);
-        List<string> errors = [.. results.Select(result => $"{Section}: {result.ErrorMessage}")];
+        List<string> errors = [.. HoconOptions.RangeErrorsOf(this)];
         if (TimeoutDefault > TimeoutMax) errors.Add($"{Section}: {nameof(TimeoutDefault)} must not be longer than {nameof(TimeoutMax)}.");
         foreach (var origin in CorsOrigins.Where(origin => !Uri.TryCreate(origin, UriKind.Absolute, out var page) || !string.Equals(page.GetLeftPart(UriPartial.Authority), origin, StringComparison.OrdinalIgnoreCase)))
             errors.Add($"{Section}: {nameof(CorsOrigins)} contains '{origin}', which is not a valid origin. Write https://HOST or https://HOST:PORT.");

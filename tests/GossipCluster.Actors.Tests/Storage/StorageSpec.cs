@@ -141,7 +141,8 @@ public sealed class StorageSpec
 
         var wrong = Assert.Throws<InvalidOperationException>(() => StorageConfig.Hocon(options)).Message;
 
-        foreach (var name in new[] { nameof(options.ConnectionString), nameof(options.EventBytesMax), nameof(options.BackoffMin), nameof(options.CallTimeout) }) Assert.Contains(name, wrong, StringComparison.Ordinal);
+        string[] names = [nameof(options.ConnectionString), nameof(options.BackoffMin), "storage.event-bytes-max", "storage.call-timeout"];
+        foreach (var name in names) Assert.Contains(name, wrong, StringComparison.Ordinal);
         Assert.Empty(new StorageOptions().Problems());
     }
 }

@@ -19,7 +19,8 @@ public sealed class HttpOptionsTests
 
         var error = Assert.Throws<ValidationException>(() => new ServiceCollection().AddGossipClusterHttp(options));
 
-        foreach (var name in new[] { "BodyBytesMax", "TimeoutDefault", "KeepAliveTimeout" }) Assert.Contains(name, error.Message, StringComparison.Ordinal);
+        string[] names = ["http-server.body-bytes-max", "TimeoutDefault", "http-server.keep-alive-timeout"];
+        foreach (var name in names) Assert.Contains(name, error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
