@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GossipCluster.Client;
@@ -55,6 +56,65 @@ public sealed class OmittedDefaultTests : DeviceTest
 
         Assert.Equal(1, await shop.Query<Desk>().Where(desk => desk.Owner.Login == "ANN").CountAsync(Cancel));
     }
+
+    [Theory]
+    [InlineData("{}", 5)]
+    [InlineData("""{"sound":{}}""", 5)]
+    [InlineData("""{"sound":{"volume":3}}""", 0)]
+    public async Task A_merge_keeps_the_other_members_of_a_struct_that_had_or_gets_only_defaults(string stored, int volume)
+    {
+        var documents = Cluster.With(Omitting);
+        await StoreAsync("k", stored);
+        var shop = await StartSyncedAsync(options: new() { SyncsInBackground = false, JsonOptions = Omitting });
+        shop.OnConflict<Radio>(conflict => conflict.Merged);
+        await shop.EditAsync<Radio>("k", radio => new Radio(radio.Sound with { Volume = volume }), cancel: Cancel);
+        await documents.EditAsync<Radio>("shop", "k", radio => new Radio(radio.Sound with { IsMuted = true }), cancel: Cancel);
+
+        await shop.SyncAsync(Cancel);
+
+        var merged = await documents.ReadAsync<Radio>("shop", "k", cancel: Cancel);
+        Assert.Equal(new Sound(volume, IsMuted: true), merged.Value!.Sound);
+    }
+
+    [Theory]
+    [InlineData("""{"sound":{"brand":"x"}}""", 5)]
+    [InlineData("""{"sound":{"brand":"x","volume":3}}""", 0)]
+    public async Task An_edit_keeps_the_unknown_members_of_a_struct_that_had_or_gets_only_defaults(string stored, int volume)
+    {
+        var documents = Cluster.With(Omitting);
+        await StoreAsync("k", stored);
+
+        await documents.EditAsync<Radio>("shop", "k", radio => new Radio(radio.Sound with { Volume = volume }), cancel: Cancel);
+
+        var typed = await documents.ReadAsync<Radio>("shop", "k", cancel: Cancel);
+        var plain = await documents.ReadAsync("shop", "k", cancel: Cancel);
+        Assert.Equal(volume, typed.Value!.Sound.Volume);
+        Assert.Contains("\"brand\":\"x\"", plain.Value.ToString(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"sound":{"brand":"x"}}""", 5)]
+    [InlineData("""{"sound":{"brand":"x","volume":3}}""", 0)]
+    public async Task A_whole_write_keeps_the_unknown_members_of_a_struct_that_had_or_gets_only_defaults(string stored, int volume)
+    {
+        var documents = Cluster.With(Omitting);
+        await StoreAsync("k", stored);
+
+        await documents.EditAsync<Alarm>("shop", "k", alarm => new Alarm(alarm.Sound with { Volume = volume }), cancel: Cancel);
+
+        var typed = await documents.ReadAsync<Alarm>("shop", "k", cancel: Cancel);
+        var plain = await documents.ReadAsync("shop", "k", cancel: Cancel);
+        Assert.Equal(volume, typed.Value!.Sound.Volume);
+        Assert.Contains("\"brand\":\"x\"", plain.Value.ToString(), StringComparison.Ordinal);
+    }
+
+    private sealed record Radio(Sound Sound);
+
+    [Whole]
+    private sealed record Alarm(Sound Sound);
+
+    [StructLayout(LayoutKind.Auto)]
+    private readonly record struct Sound(int Volume, bool IsMuted);
 
     private sealed record Desk(Owner Owner);
 

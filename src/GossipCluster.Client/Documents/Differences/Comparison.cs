@@ -112,8 +112,11 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
         {
             if (after.Members.ContainsKey(name)) continue;
 
-            CompareValues(stored.PlaceOf(name, place), old, Snapshot.Missing);
+            var left = MemberOf(after, name);
+            if (!old.IsSame(left)) CompareValues(stored.PlaceOf(name, place), old, left);
             NoteSpelling(place, stored, name, old);
+            if (!left.IsNothing) continue;
+
             // Another edit may give the member the spelling of its class, before a merge repeats this step.
             string[] renamed = old.Member is not null && stored.Find(name).Name != name ? [name] : [];
             var spellings = stored.HiddenSpellingsOf(name).Union(renamed, StringComparer.Ordinal);
@@ -123,7 +126,7 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
 
         foreach (var (name, value) in after.Members)
         {
-            var old = before[name];
+            var old = MemberOf(before, name);
             if (old.IsSame(value)) MaintainMember(place, stored, name, old, storesDefaults: true);
             else if (value.IsComputed && !IsOlder) SetComputed(stored.PlaceOf(name, place), value);
             else CompareValues(stored.PlaceOf(name, place), old, value);
@@ -133,6 +136,9 @@ internal sealed partial class Comparison(EditPlan plan, EditRoute route, StepFor
 
         return stored;
     }
+
+    /// <summary>An omitted struct is still an object. To set or remove it whole would drop the members that others store in it.</summary>
+    private Snapshot MemberOf(Snapshot owner, string name) => IsOlder ? owner[name] : owner.OmittedStruct(name) ?? owner[name];
 
     private void NoteSpelling(Place owner, StoredMembers stored, string name, Snapshot value)
     {

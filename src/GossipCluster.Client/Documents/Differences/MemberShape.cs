@@ -50,6 +50,16 @@ internal sealed class MemberShape
     public bool IsConstantDefault(JsonElement value) =>
         _owner.Json.ConstantsOf(_owner.Contract.Type).TryGetValue(Name, out var constant) && JsonNode.DeepEquals(constant, value.ToNode());
 
+    /// <summary>The struct with only defaults, if the member reads as that while it is missing; otherwise null.</summary>
+    public Snapshot? DefaultStruct()
+    {
+        if (Declared is not { IsClass: true } shape || ClassReflection.DefaultOf(_property.PropertyType) is not { } value) return null;
+        if (ClassSamples.OrNull(() => shape.Json.Write(value, shape.Contract, pointer: string.Empty)) is not { } written) return null;
+
+        var json = written.ToElement();
+        return IsConstantDefault(json) ? new Snapshot(json, value, shape, this) : null;
+    }
+
     public bool IsCalled(string name) => name.Equals(Name, StringComparison.OrdinalIgnoreCase)
         || name.Equals((_property.AttributeProvider as MemberInfo)?.Name, StringComparison.OrdinalIgnoreCase);
 

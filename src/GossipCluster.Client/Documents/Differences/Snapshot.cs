@@ -82,6 +82,10 @@ internal sealed class Snapshot(JsonElement json, object? instance, ClassShape? d
         return new Snapshot(written.ToElement(), value, declared);
     }
 
+    /// <summary>A member that the serializer has left out because it is a struct with only defaults; otherwise null.</summary>
+    public Snapshot? OmittedStruct(string name) =>
+        instance is null || Members.ContainsKey(name) ? null : Shape?.Member(name)?.DefaultStruct();
+
     /// <summary>Notes all instances now, before a callback changes them.</summary>
     public void Freeze()
     {

@@ -79,10 +79,19 @@ internal sealed class StoredValues(MovedObjects moved)
             var isDefault = isSameKind && old.IsMissing() && before[name].IsSame(value) && !Completes;
             if (isDefault && value.Member is { IsComputed: false } member && (Renames || !member.IsConstantDefault(value.Json))) continue;
 
-            kept[Renames && value.Member is not null ? name : storedName] = KeepIn(place.Member(storedName, old), before[name], value);
+            var read = before.OmittedStruct(name) ?? before[name];
+            kept[Renames && value.Member is not null ? name : storedName] = KeepIn(place.Member(storedName, old), read, value);
         }
 
         if (!isSameKind) return kept;
+
+        foreach (var (name, read) in before.Members)
+        {
+            if (after.OmittedStruct(name) is not { } omitted) continue;
+
+            var (storedName, old) = stored.Find(name);
+            if (HasUnknown(old, read)) kept[Renames ? name : storedName] = KeepIn(place.Member(storedName, old), read, omitted);
+        }
 
         foreach (var (name, value) in stored.Unknown().Where(one => !Renames || before.Shape?.Reads(one.Key) != true))
             kept.TryAdd(name, value.ToNode());
