@@ -318,7 +318,7 @@ internal sealed partial class Scenario
     /// <summary>Runs a write, and drops the messages with which it would bring a lagging primary up to date.</summary>
     public ClientOp WithoutCatchUp(Func<ClientOp> write)
     {
-        var held = _world.Net.Hold(message => message.Content is PeerMessage.Repair or PeerMessage.Offer);
+        var held = _world.Net.Hold(message => message.Content is PeerMessage.Repair or PeerMessage.Offer or PeerMessage.Hurry);
         var op = write();
         held.Close();
         return op;

@@ -101,7 +101,8 @@ internal sealed class Outbox : IShardEffects
 
     private static Lane LaneOf(PeerMessage message) =>
         message is PeerMessage.Copies or PeerMessage.Replicated or PeerMessage.ReplicatedAll or PeerMessage.Repair or PeerMessage.Relay
-            or PeerMessage.SyncRequest or PeerMessage.IdCompactions or PeerMessage.Know ? Lane.Foreground : Lane.Background;
+            or PeerMessage.SyncRequest or PeerMessage.Hurry or PeerMessage.IdCompactions or PeerMessage.Know
+            ? Lane.Foreground : Lane.Background;
 
     // All messages of a feed use one lane, which keeps them in order.
     private static Lane LaneOf(CallMessage message) => message is

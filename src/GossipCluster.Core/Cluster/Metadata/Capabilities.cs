@@ -23,6 +23,9 @@ public enum Capability : byte
 
     /// <summary>Reads how long a node has been running, in the answers with which writes are settled.</summary>
     Uptimes = 48,
+
+    /// <summary>Reads the notice that a write waits until the node has caught up.</summary>
+    AwaitedSyncs = 49,
 }
 
 /// <summary>The capabilities that a node reports with its facts. Other nodes send it only what it can read.</summary>
@@ -44,6 +47,7 @@ public readonly record struct Capabilities(ulong Bits)
         "inventories", "probes", "shared-barriers", "atomic-buckets", "memory-reports", "large-keys", "past-primaries", "documents",
         "offline-copies", "time-spellings", "purging", "index-entries", "elements", "searches", "selections", "consumer-groups",
         "bitmaps", "key-events", "name-feeds", "first-primary", "typed-edits", "free-queries", "values-on-disk", "uptimes",
+        "awaited-syncs",
     ];
 
     /// <summary>All capabilities of this version.</summary>

@@ -53,6 +53,7 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
         routes.On<RepairOrder.ShowDue>((_, order) => DueCount = order.Count);
         routes.On<ReplicaEffect.Synced>((at, synced) => Complete(replicas[at.Replica], synced.Peer));
         routes.On<ReplicaEffect.SyncPostponed>((at, postponed) => Postpone(replicas[at.Replica], postponed.Peer));
+        routes.On<ReplicaEffect.SyncAwaited>((at, awaited) => Hurry(replicas[at.Replica], awaited.Peer));
     }
 
     /// <summary>A new primary requests its data at once and does not wait for an offer.</summary>
@@ -171,6 +172,18 @@ internal sealed class Syncs(ShardContext shard, HostedReplicas replicas, RepairP
 
     private void SendClock(HostedReplica hosted, NodeName node) =>
         shard.Effects.Send(node, hosted.Address, new PeerMessage.Know(hosted.Protocol.Commit.Stamp));
+
+    /// <summary>Pulls the changes of a peer whose write waits for them.</summary>
+    private void Hurry(HostedReplica hosted, NodeName node)
+    {
+        // Pulls do not take turns. Several transfers would share the memory that is left, and none might reach its end.
+        if (shard.Memory.IsShort) return;
+
+        // A replica receives one transfer at a time, so the write also waits for the transfer from another peer.
+        var protocol = hosted.Protocol;
+        if (protocol.Transfers.Source is { } source && source != node && protocol.Role.IsLocal(source)) hosted.Pull(source);
+        hosted.Pull(node);
+    }
 
     /// <summary>A peer needs a full transfer, but another one sends one or was asked for one.</summary>
     private void Postpone(HostedReplica hosted, NodeName node)

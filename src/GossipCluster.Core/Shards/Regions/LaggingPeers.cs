@@ -1,5 +1,7 @@
 using GossipCluster.Core.Causality;
+using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
+using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
@@ -10,10 +12,17 @@ namespace GossipCluster.Core.Shards.Regions;
 /// After a long cut, a node gets states of keys or a whole partition, which it cannot send as the past of a write. The other primaries
 /// may not have them yet. So the write brings these nodes up to date and asks them again, instead of failing. Meanwhile they count as
 /// slow. Without regions, a primary that is being filled is not waited for, because a fallback answers much sooner.
+/// <para>
+/// If the write keeps waiting, these nodes ignore their <see cref="RepairBudget"/>. The budget exists to keep requests fast, and here it
+/// would make them slow.
+/// </para>
 /// </remarks>
 internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key key, CatchUpOffers offers)
 {
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(320);
+
+    // Most writes get their quorum from other nodes before the pause is this long. They must not switch the budget off.
+    private static readonly TimeSpan HurryFromPause = TimeSpan.FromMilliseconds(80);
 
     private readonly HashSet<NodeName> _peers = [];
     private TimeSpan _pause = TimeSpan.FromMilliseconds(10);
@@ -29,6 +38,7 @@ internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key
         if (!stamp.HasSynced && hosted.Regions.Length <= 1) return false;
         if (!hosted.Replica.IsLarge(key)) protocol.RepairPeer(peer, key, stamp.Clock);
         offers.Offer(hosted, peer);
+        if (_pause >= HurryFromPause) offers.Hurry(hosted, peer);
 
         if (_peers.Count == 0) DueAt = shard.Now + _pause;
         _peers.Add(peer);
@@ -50,12 +60,24 @@ internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key
 /// <summary>Asks <see cref="LaggingPeers"/> to sync, at most once an interval, because many writes may wait for the same sync.</summary>
 internal sealed class CatchUpOffers(ShardContext shard)
 {
+    // A pull must be renewed before it ends.
+    private static readonly TimeSpan HurryInterval = RepairPacing.PullTimeout / 2;
+
     private readonly Dictionary<(HostedReplica Hosted, NodeName Peer), TimeSpan> _nextAt = [];
+    private readonly Dictionary<(HostedReplica Hosted, NodeName Peer), TimeSpan> _nextHurryAt = [];
 
     public void Offer(HostedReplica hosted, NodeName peer)
     {
         if (shard.Now < _nextAt.GetValueOrDefault((hosted, peer))) return;
         _nextAt[(hosted, peer)] = shard.Now + shard.Options.Repair.SyncInterval;
         hosted.Protocol.Sync.Offer(peer);
+    }
+
+    /// <summary>Tells a peer that a write waits for its sync.</summary>
+    public void Hurry(HostedReplica hosted, NodeName peer)
+    {
+        if (shard.Now < _nextHurryAt.GetValueOrDefault((hosted, peer)) || !shard.View.Can(peer, Capability.AwaitedSyncs)) return;
+        _nextHurryAt[(hosted, peer)] = shard.Now + HurryInterval;
+        shard.Effects.Send(peer, hosted.Address, new PeerMessage.Hurry(hosted.Protocol.Commit.Stamp));
     }
 }

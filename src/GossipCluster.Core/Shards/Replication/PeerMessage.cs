@@ -94,6 +94,9 @@ public abstract record PeerMessage
     /// <summary>From a fallback: it has changes that the receiver may lack. Answered by <see cref="SyncRequest"/>.</summary>
     public sealed record Offer(Stamp Stamp) : PeerMessage;
 
+    /// <summary>From a coordinator: a write waits until the receiver has its changes. Answered by <see cref="SyncRequest"/>.</summary>
+    public sealed record Hurry(Stamp Stamp) : PeerMessage;
+
     /// <summary>To a fallback that still uses the old names of changes: their new names. No answer.</summary>
     public sealed record IdCompactions(IReadOnlyList<Record> Records) : PeerMessage;
 

@@ -49,7 +49,8 @@ public static class PeerMessageWire
             ListOf(Varint), Records, Flag,
             (ops, records, isWhole) => new ReplicateAll(ops, records, isWhole), m => (m.Ops, m.Records, m.IsWhole))),
         (16, Fields(Records, Flag, (records, toGateway) => new Relay(records, toGateway), m => (m.Records, m.ToGateway))),
-        (17, Fields(Key.Form, DotSet.Form, (key, clock) => new RowRequest(key, clock), m => (m.Key, m.Clock)))));
+        (17, Fields(Key.Form, DotSet.Form, (key, clock) => new RowRequest(key, clock), m => (m.Key, m.Clock))),
+        (18, Stamp.As(stamp => new Hurry(stamp), m => m.Stamp))));
 
     /// <summary>Appends the binary form of a message.</summary>
     public static void Write(WireWriter writer, PeerMessage message) => Message.Write(writer, message);

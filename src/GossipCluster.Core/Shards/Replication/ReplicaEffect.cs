@@ -45,6 +45,9 @@ internal abstract record ReplicaEffect : ShardEffect
     /// <summary>A sync has ended, because it needs a full transfer, and another peer sends one or was asked for one.</summary>
     public sealed record SyncPostponed(NodeName Peer) : ReplicaEffect;
 
+    /// <summary>A write on a peer waits until this replica has the peer's changes.</summary>
+    public sealed record SyncAwaited(NodeName Peer) : ReplicaEffect;
+
     /// <summary>A repair that an audit requested is durable, or was cancelled.</summary>
     public sealed record Repaired(ulong Op, RepairResult Result) : ReplicaEffect;
 }

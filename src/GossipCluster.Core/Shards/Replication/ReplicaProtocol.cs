@@ -250,6 +250,10 @@ internal sealed class ReplicaProtocol
                 NoteStamp(from, offer.Stamp);
                 if (Role.AcceptsData) Sync.Receive(from, offer);
                 break;
+            case PeerMessage.Hurry hurry:
+                NoteStamp(from, hurry.Stamp);
+                if (IsPrimary && !Replica.HasAll(hurry.Stamp.Clock)) _host.Report(new ReplicaEffect.SyncAwaited(from));
+                break;
             case PeerMessage.SyncRequest request:
                 if (DefersNewest(from, message)) return;
                 NoteStamp(from, request.Stamp);

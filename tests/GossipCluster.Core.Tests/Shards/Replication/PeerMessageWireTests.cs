@@ -26,6 +26,7 @@ public sealed class PeerMessageWireTests
         new PeerMessage.TransferRequest(5, 1_000_000),
         new PeerMessage.TransferPart(Records[0], Stamp),
         new PeerMessage.Offer(Stamp with { Clock = DotSet.Empty }),
+        new PeerMessage.Hurry(Stamp),
         new PeerMessage.IdCompactions(Records[..1]),
         new PeerMessage.StampRequest(7),
         new PeerMessage.StampReply(7, Stamp, new UInt128(1, 2), 1_700_000_000_000),
