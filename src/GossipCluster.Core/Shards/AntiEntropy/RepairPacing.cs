@@ -11,9 +11,6 @@ namespace GossipCluster.Core.Shards.AntiEntropy;
 /// </remarks>
 internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
 {
-    /// <summary>How long a client waits for a pull.</summary>
-    public static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(1);
-
     private readonly TokenBucket _bucket = new(Math.Max(1, shard.Options.Repair.BytesPerSecondMax / shard.Count));
     private readonly Dictionary<(ReplicaAddress Replica, NodeName Peer), Flow> _flows = [];
     private readonly Queue<Flow> _waiting = new();
@@ -80,7 +77,7 @@ internal sealed class RepairPacing(ShardContext shard) : ShardPart, IRepairRate
 
     public void Pull(HostedReplica hosted, NodeName node)
     {
-        FlowOf(hosted, node).AwaitedUntil = shard.Now + PullTimeout;
+        FlowOf(hosted, node).AwaitedUntil = shard.Now + HostedReplica.PullTimeout;
         hosted.Protocol.Sync.StartNow(node);
     }
 

@@ -13,13 +13,14 @@ namespace GossipCluster.Core.Shards.Hosting;
 /// <remarks>What a part records about a replica stays in that part.</remarks>
 public sealed class HostedReplica : IReplicaHost, IRoundReplica
 {
+    /// <summary>How long a client waits for a <see cref="Pull"/>.</summary>
+    internal static readonly TimeSpan PullTimeout = TimeSpan.FromSeconds(1);
+
     // A decision waits for three writes in a row, and has half of a client's 5 s to begin.
     private static readonly TimeSpan SlowWriteTime = TimeSpan.FromMilliseconds(750);
 
     // An idle node has no later write that could clear it.
     private static readonly TimeSpan SlowFor = TimeSpan.FromSeconds(10);
-
-    private static readonly TimeSpan PullTime = TimeSpan.FromSeconds(1);
 
     private readonly ShardContext _shard;
     private readonly HintRoom _hintRoom;
@@ -124,7 +125,7 @@ public sealed class HostedReplica : IReplicaHost, IRoundReplica
     /// <inheritdoc cref="IRepairRate.Pull"/>
     public void Pull(NodeName peer)
     {
-        _pullsUntil = _shard.Now + PullTime;
+        _pullsUntil = _shard.Now + PullTimeout;
         _rate.Pull(this, peer);
     }
 

@@ -1,7 +1,6 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Cluster.Metadata;
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
 
@@ -13,8 +12,8 @@ namespace GossipCluster.Core.Shards.Regions;
 /// may not have them yet. So the write brings these nodes up to date and asks them again, instead of failing. Meanwhile they count as
 /// slow. Without regions, a primary that is being filled is not waited for, because a fallback answers much sooner.
 /// <para>
-/// If the write keeps waiting, these nodes ignore their <see cref="RepairBudget"/>. The budget exists to keep requests fast, and here it
-/// would make them slow.
+/// If the write keeps waiting, these nodes ignore their budget for repairs. The budget exists to keep requests fast, and here it would
+/// make them slow.
 /// </para>
 /// </remarks>
 internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key key, CatchUpOffers offers)
@@ -61,7 +60,7 @@ internal sealed class LaggingPeers(ShardContext shard, HostedReplica hosted, Key
 internal sealed class CatchUpOffers(ShardContext shard)
 {
     // A pull must be renewed before it ends.
-    private static readonly TimeSpan HurryInterval = RepairPacing.PullTimeout / 2;
+    private static readonly TimeSpan HurryInterval = HostedReplica.PullTimeout / 2;
 
     private readonly Dictionary<(HostedReplica Hosted, NodeName Peer), TimeSpan> _nextAt = [];
     private readonly Dictionary<(HostedReplica Hosted, NodeName Peer), TimeSpan> _nextHurryAt = [];

@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Data.Types;
-using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
@@ -11,7 +10,7 @@ namespace GossipCluster.Core.Shards.Requests;
 /// <summary>Admits a request once its replica has fetched what the client or a read quorum has seen.</summary>
 internal sealed class ContextPulls(ShardContext shard, PrimaryRoom room) : Admission
 {
-    private static readonly RoundTerms Terms = new() { Patience = RepairPacing.PullTimeout };
+    private static readonly RoundTerms Terms = new() { Patience = HostedReplica.PullTimeout };
 
     private readonly List<Pull> _pulls = [];
 

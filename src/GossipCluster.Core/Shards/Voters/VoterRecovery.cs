@@ -1,6 +1,5 @@
 using GossipCluster.Core.Causality;
 using GossipCluster.Core.Paxos;
-using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Rounds;
 
@@ -20,7 +19,7 @@ internal sealed class VoterRecovery(VoterReplica replica)
     // Each pull brings a part from each peer, also if the last ones are still in the mailbox. So the pause doubles. It stays below
     // the time for which a pull ignores the repair budget.
     private static readonly TimeSpan FirstPullPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan PullPauseMax = 0.8 * RepairPacing.PullTimeout;
+    private static readonly TimeSpan PullPauseMax = 0.8 * HostedReplica.PullTimeout;
 
     private static readonly RoundTerms Terms = new()
     {

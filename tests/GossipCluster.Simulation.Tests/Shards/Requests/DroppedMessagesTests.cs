@@ -1,5 +1,4 @@
 using GossipCluster.Core.Data.Items;
-using GossipCluster.Core.Shards.AntiEntropy;
 using GossipCluster.Core.Shards.Coordination;
 using GossipCluster.Core.Shards.Hosting;
 using GossipCluster.Core.Shards.Replication;
@@ -28,7 +27,7 @@ public sealed class DroppedMessagesTests
         _world.Settle();
 
         Assert.True(read.Reply is WriteReply.Written { Replies: [RedisReply.Whole { Value: 1 }] });
-        Assert.True(_world.Now - read.SentAt < RepairPacing.PullTimeout);
+        Assert.True(_world.Now - read.SentAt < HostedReplica.PullTimeout);
     }
 
     [Fact]
